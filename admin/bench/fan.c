@@ -1,4 +1,4 @@
-/* admin/bench/fan.c -- parley bench fan: how fast one group's messages reach all who follow it.
+/* admin/bench/fan.c -- parley bench fanout: how fast one group's messages reach all who follow it.
  *
  * Everybody logs in and follows one group. They take turns to write, because one user's budget
  * would limit the rate: first a message at a time, the next when all have the last one; then with
@@ -313,7 +313,6 @@ static const struct command_option OPTIONS[] = {
 
 const struct command COMMAND_BENCH_FAN = {
     .name = "bench fanout",
-    .alias = "bench fan",
     .summary = "Measure how fast a channel's messages reach all its members",
     .details =
         "The benchmark sends one message at a time, then eight at a time. As a baseline for each "

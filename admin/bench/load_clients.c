@@ -17,7 +17,7 @@ static int set_fronts(void *field, const char *value, const char **why)
 
 const struct command_option FRONT_OPTIONS[] = {
     {"frontends", "HOST:PORT,...", "Connect to these front-ends; required if you pass --nodes",
-     OPTION_CUSTOM(front_options, fronts, set_fronts), .alias = "fronts"},
+     OPTION_CUSTOM(front_options, fronts, set_fronts)},
     {"tls", NULL, "Connect to the front-ends with TLS", OPTION_FLAG(front_options, https)},
     {"ca", "FILE", "With --tls, trust the certificate authorities in FILE instead of the system's",
      OPTION_TEXT(front_options, ca)},

@@ -336,7 +336,6 @@ static const struct command_option RECONNECT_OPTIONS[] = {
 
 const struct command COMMAND_BENCH_BACK = {
     .name = "bench reconnect",
-    .alias = "bench back",
     .summary = "Measure how soon users reconnect after a front-end is killed",
     .details =
         "The benchmark needs a `parley dev` cluster with at least two front-ends, and restarts the "

@@ -15,7 +15,7 @@ static int set_replicas(void *field, const char *value, const char **why)
 
 const struct command_option INIT_OPTIONS[] = {
     {"single-node", NULL, "Confirm a single-node cluster, which loses all data if its disk fails",
-     OPTION_FLAG(init_options, alone), .alias = "alone"},
+     OPTION_FLAG(init_options, alone)},
     {"partitions", "N",
      "Create N partitions; only a restore can raise the number later (default: 16, or 16 per node "
      "with more than 7 nodes)",

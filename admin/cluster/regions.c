@@ -21,7 +21,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_NUMBER(regions_options, round_trip_ms, 0, REGIONS_ROUND_TRIP_MS_MAX, "ms",
                    OPTION_UNSET)},
     {"dry-run", NULL, "Print the plan without changing anything",
-     OPTION_FLAG(regions_options, dry_run), .alias = "plan"},
+     OPTION_FLAG(regions_options, dry_run)},
     {0},
 };
 

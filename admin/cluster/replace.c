@@ -29,7 +29,7 @@ static int set_at(void *field, const char *value, const char **why)
 static const struct command_option OPTIONS[] = {
     {"address", "HOST:PORT",
      "Look for the new logd at this client address (default: the node's previous address)",
-     OPTION_CUSTOM(replace_options, at, set_at), .alias = "at"},
+     OPTION_CUSTOM(replace_options, at, set_at)},
     {0},
 };
 

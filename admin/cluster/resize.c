@@ -38,8 +38,8 @@ struct resize_options {
 };
 
 static const struct command_option OPTIONS[] = {
-    {"dry-run", NULL, "Print the plan without changing anything", OPTION_FLAG(resize_options, plan),
-     .alias = "plan"},
+    {"dry-run", NULL, "Print the plan without changing anything",
+     OPTION_FLAG(resize_options, plan)},
     {0},
 };
 

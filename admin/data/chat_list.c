@@ -19,7 +19,7 @@ struct chat_list_options {
 
 static const struct command_option OPTIONS[] = {
     {"user", "USER", "List only the chats that USER is or was a member of",
-     OPTION_NONEMPTY(chat_list_options, who), .alias = "who"},
+     OPTION_NONEMPTY(chat_list_options, who)},
     {"limit", "N", "List at most N chats",
      OPTION_NUMBER(chat_list_options, limit, 1, 100000, "chats", 1000)},
     {"after", "CHAT",

@@ -16,7 +16,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_NUMBER(keep_options, bytes, 1, UINT64_MAX / 16, "bytes", 0)},
     {"forever", NULL, "Keep all records from now on", OPTION_FLAG(keep_options, forever)},
     {"default", NULL, "Use the default for this kind of chat, set by `parley org retention`",
-     OPTION_FLAG(keep_options, as_all), .alias = "as-all"},
+     OPTION_FLAG(keep_options, as_all)},
     {"dry-run", NULL, "Print how much history the policy would delete, and change nothing",
      OPTION_FLAG(keep_options, dry_run)},
     {0},
@@ -74,8 +74,7 @@ static int run(struct cli *cli)
     if (options->forever && limits)
         return cli_fail(EXIT_USAGE, "--forever cannot be used with --days or --bytes");
     if (options->as_all && (limits || options->forever))
-        return cli_fail(EXIT_USAGE,
-                        "--default (--as-all) cannot be used with --days, --bytes or --forever");
+        return cli_fail(EXIT_USAGE, "--default cannot be used with --days, --bytes or --forever");
     if (name[0] == '\0' || strlen(name) > STREAM_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "a stream name must be 1 to %d bytes long",
                         STREAM_NAME_BYTES_MAX);
@@ -109,7 +108,6 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_KEEP = {
     .name = "retention",
-    .alias = "keep",
     .arguments = "STREAM",
     .summary = "Show or set the retention policy of a chat or another stream",
     .details =

@@ -97,7 +97,6 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_ORG_KEEP = {
     .name = "org retention",
-    .alias = "org keep",
     .arguments = "[channels|direct]",
     .summary = "Show or set the default retention of chats",
     .details =

@@ -34,7 +34,7 @@ static const struct command_option OPTIONS[] = {
     {"nodes", "N", "Run 1, 3, 5, 7 or 9 logd nodes; 9 form three node groups (default: 3)",
      OPTION_CUSTOM(dev_options, nodes, set_nodes)},
     {"frontends", "N", "Run N chatd front-ends (default: 2)",
-     OPTION_NUMBER(dev_options, fronts, 1, CLI_FRONTS_MAX, "front-ends", 0), .alias = "fronts"},
+     OPTION_NUMBER(dev_options, fronts, 1, CLI_FRONTS_MAX, "front-ends", 0)},
     {"partitions", "N", "Give a new cluster N partitions (default: 16)",
      OPTION_NUMBER(dev_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
     {"detach", NULL, "Leave the cluster running in the background",

@@ -132,8 +132,8 @@ void dev_page_set(struct dev *dev)
 }
 
 /* Add the flags that let the web client switch between front-ends. --origin lists every front-end,
- * and --alt lists all except front-end j. The --alt URLs use the web client's host name, because
- * the browser sends its cookie only to that host. */
+ * and --other-frontend lists all except front-end j. The --other-frontend URLs use the web client's
+ * host name, because the browser sends its cookie only to that host. */
 static void arg_fronts(struct args *args, const struct dev *dev, uint64_t j)
 {
     const char *host = dev->options->host, *s = dev->options->https ? "s" : "";
@@ -143,8 +143,8 @@ static void arg_fronts(struct args *args, const struct dev *dev, uint64_t j)
         arg(args, "--origin", "http%s://localhost:%llu", s, port);
         if (host[0] != '\0') arg(args, "--origin", "http%s://%s:%llu", s, host, port);
         if (k == j) continue;
-        arg(args, "--alt", "ws%s://%s:%llu/ws", s, dev_host_or(dev, "127.0.0.1"), port);
-        if (host[0] == '\0') arg(args, "--alt", "ws%s://localhost:%llu/ws", s, port);
+        arg(args, "--other-frontend", "ws%s://%s:%llu/ws", s, dev_host_or(dev, "127.0.0.1"), port);
+        if (host[0] == '\0') arg(args, "--other-frontend", "ws%s://localhost:%llu/ws", s, port);
     }
 }
 
@@ -168,10 +168,10 @@ static struct args chatd_args(const struct dev *dev, uint64_t j)
     arg(&args, "--cluster-ca", "%s/certs/ca.pem", dev->dir);
     /* Let webhooks call the developer's programs on localhost. This is safe without --host, because
      * nobody else can log in. */
-    if (local) arg(&args, "--reach", "127.0.0.1");
+    if (local) arg(&args, "--allow-network", "127.0.0.1");
     if (options->origin[0] != '\0') {
         arg(&args, "--origin", "%s", options->origin);
-        arg(&args, "--frame", "%s", options->origin);
+        arg(&args, "--embed-origin", "%s", options->origin);
     }
     arg_fronts(&args, dev, j);
     return args;

@@ -21,7 +21,6 @@ class Option:
     value: str
     text: str
     default: str
-    alias: str
 
 
 def run(program: Path, *words: str) -> str:
@@ -43,11 +42,10 @@ def options(text: str) -> list[Option]:
     found = []
     for left, right in entries(text):
         name, _, value = left.removeprefix("--").partition(" ")
-        right, _, alias = right.partition(" (alias: --")
         right, _, default = right.partition(" (default: ")
         if right.endswith(" (required)"):
             right, default = right.removesuffix(" (required)"), "**required**"
-        found.append(Option(name, value, right, default.removesuffix(")"), alias.removesuffix(")")))
+        found.append(Option(name, value, right, default.removesuffix(")")))
     return found
 
 
@@ -78,8 +76,7 @@ def option_table(rows: list[Option], as_settings: bool = False) -> str:
     dashes, separator = ("", " = ") if as_settings else ("--", " ")
     return table(["Setting" if as_settings else "Option", "Description", "Default"], [
         [f"`{dashes}{row.name}{separator + row.value if row.value else ''}`",
-         sentence(row.text) + (f" Alias: `{dashes}{row.alias}`." if row.alias else ""),
-         default_of(row)] for row in rows])
+         sentence(row.text), default_of(row)] for row in rows])
 
 
 def daemon_blocks(program: Path) -> list[str]:

@@ -27,10 +27,10 @@ static const struct command_option OPTIONS[] = {
     {"user", "USER",
      "Show only actions performed by USER or affecting USER, which may be a user, an operator or a "
      "chat id",
-     OPTION_NONEMPTY(audit_options, who), .alias = "who"},
+     OPTION_NONEMPTY(audit_options, who)},
     {"action", "ACTION",
      "Show only entries with this action (such as user.role) or action prefix (such as user)",
-     OPTION_TEXT(audit_options, what), .alias = "what"},
+     OPTION_TEXT(audit_options, what)},
     {0},
 };
 

@@ -1,4 +1,4 @@
-/* admin/users/bot_setup.h -- what `bot add`, `hook add` and `command add` share: each creates a
+/* admin/users/bot_setup.h -- what `bot add`, `webhook add` and `command add` share: each creates a
  * bot and adds it to groups. */
 #ifndef ADMIN_USERS_BOT_SETUP_H_
 #define ADMIN_USERS_BOT_SETUP_H_

@@ -110,7 +110,6 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_HOOK_ADD = {
     .name = "webhook add",
-    .alias = "hook add",
     .arguments = "[NAME]",
     .summary = "Create an incoming or outgoing webhook for a channel",
     .details =

@@ -19,7 +19,7 @@ static const struct command_option OPTIONS[] = {
     {"guest", NULL, "Make the new users guests, who see only the channels they are added to",
      OPTION_FLAG(invite_options, guest)},
     {"channel", "CHAT", "Add the new users to the channel with this id or title",
-     OPTION_TEXT(invite_options, group), .alias = "group"},
+     OPTION_TEXT(invite_options, group)},
     PAGE_URL_OPTION(invite_options),
     {0},
 };

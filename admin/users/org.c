@@ -61,7 +61,6 @@ static int run_encrypt(struct cli *cli)
 
 const struct command COMMAND_ORG_PEOPLE = {
     .name = "org visibility",
-    .alias = "org people",
     .arguments = "[all|shared]",
     .summary = "Show or set which other users a user can see",
     .details =
@@ -74,7 +73,6 @@ const struct command COMMAND_ORG_PEOPLE = {
 
 const struct command COMMAND_ORG_NOTICES = {
     .name = "org notifications",
-    .alias = "org notices",
     .arguments = "[text|name|none]",
     .summary = "Show or set how much of a message push notifications reveal",
     .details =

@@ -1,4 +1,4 @@
-/* admin/users/user_silence.c -- parley user mute, which is also called user silence. */
+/* admin/users/user_silence.c -- parley user mute. */
 #include "admin/users/user_change.h"
 
 enum { HOUR_MS = 3600 * 1000 };
@@ -39,7 +39,6 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_USER_SILENCE = {
     .name = "user mute",
-    .alias = "user silence",
     .arguments = "USER",
     .summary = "Stop a user from writing, reacting and calling for a while",
     .details = USER_ARGUMENT_HELP,

@@ -8,7 +8,7 @@
  * REFERENCE.md as JSON, without `id` (their seq) and `ts`. They share a partition with the cluster
  * map, so the audit log is available whenever the map can be changed.
  * Thread: the client's loop. Bounds: AUDIT_KEEP_MS and AUDIT_KEEP_BYTES, unless an operator changes
- * them (`parley keep`). Tests: audit_test. */
+ * them (`parley retention`). Tests: audit_test. */
 #ifndef CHATD_DB_AUDIT_H_
 #define CHATD_DB_AUDIT_H_
 

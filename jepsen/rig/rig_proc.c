@@ -88,7 +88,7 @@ static void args_chatd(const struct rig *rig, unsigned who, struct args *args)
     for (unsigned k = rig->nodes; k < rig_procs(rig); k++) {
         if (k == who) continue;
         struct env_address other = rig_address(rig, k);
-        arg(args, "--alt");
+        arg(args, "--other-frontend");
         arg(args, "ws://%s:%u/ws", other.host, other.port);
     }
 }

@@ -367,8 +367,8 @@ static void retention_check(struct site *site)
 static void retention(const struct scene *scene)
 {
     struct site *site = scene->site;
-    site_do(site, "parley org keep --days 365; parley keep " SHORT_CHAT " --bytes 1000");
-    until(site, "parley keep " SHORT_CHAT " | grep -v 'records 1 to'");
+    site_do(site, "parley org retention --days 365; parley retention " SHORT_CHAT " --bytes 1000");
+    until(site, "parley retention " SHORT_CHAT " | grep -v 'records 1 to'");
     retention_check(site);
 }
 

@@ -3,7 +3,7 @@
  * Attributes of the stream, decimal numbers as text; either or both, and without them all is kept.
  * What is older than KEEP_MS goes, and what is older than the last KEEP_BYTES of records: their
  * payloads and some 60 bytes each. The leader of the stream's partition sees to it from level
- * LEVEL_TRIM on; earlier builds carry the attributes along. `parley keep` sets them.
+ * LEVEL_TRIM on; earlier builds carry the attributes along. `parley retention` sets them.
  * A rule is the attribute KEEP_RULE<prefix> of any stream: the KEEP_MS of all streams of the same
  * partition whose names begin so, and that have none of their own, not even "0". One stream of a
  * partition has them; they are followed once an hour, and when they change.

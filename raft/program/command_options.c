@@ -26,7 +26,6 @@ const struct command_option *command_options_find(const struct command_option *t
         const struct command_option *found = command_options_find(row->group, *field, flag, field);
         if (found != NULL) return found;
         if (row->kind != OPTION_IS_GROUP && slice_equal(name, slice_str(row->name))) return row;
-        if (row->alias != NULL && slice_equal(name, slice_str(row->alias))) return row;
     }
     return NULL;
 }
@@ -37,14 +36,12 @@ static void find_closest(const struct command_option *table, struct slice typed,
                          unsigned *distance)
 {
     for (const struct command_option *row = table; row != NULL && row->name != NULL; row++) {
-        const char *names[] = {row->name, row->alias};
         find_closest(row->group, typed, best, distance);
-        for (size_t i = 0; i < ARRAY_COUNT(names) && row->kind != OPTION_IS_GROUP; i++) {
-            if (names[i] == NULL || typo_distance(typed, slice_str(names[i])) >= *distance)
-                continue;
-            *distance = typo_distance(typed, slice_str(names[i]));
-            *best = row->name;
-        }
+        if (row->kind == OPTION_IS_GROUP) continue;
+        unsigned own = typo_distance(typed, slice_str(row->name));
+        if (own >= *distance) continue;
+        *distance = own;
+        *best = row->name;
     }
 }
 
@@ -102,7 +99,6 @@ void command_options_print(const struct command_option *table)
         printf("  %-26s  %s", left, row->help);
         if (row->fallback != 0 && row->fallback != OPTION_UNSET)
             printf(" (default: %" PRIu64 ")", row->fallback);
-        if (row->alias != NULL) printf(" (alias: --%s)", row->alias);
         putchar('\n');
     }
 }

@@ -32,7 +32,6 @@ struct command_option {
     uint64_t min, max, fallback;
     const char *unit;
     const struct command_option *group;
-    const char *alias; /* Another name that is accepted; may be NULL. */
 };
 
 /* In a table row, put one of these macros after the option's name, value and help. The option is

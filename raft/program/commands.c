@@ -73,16 +73,11 @@ PRINTF_LIKE(2, 3) static int refuse(const struct asked *asked, const char *forma
     return EXIT_USAGE;
 }
 
-static bool name_in_group(const char *name, const char *group)
-{
-    size_t bytes = strlen(group);
-    return name != NULL && strncmp(name, group, bytes) == 0 && name[bytes] == ' ';
-}
-
-/* Whether the command's name or alias has several words, and begins with this one. */
+/* Whether the command's name has several words, and begins with this one. */
 static bool in_group(const struct command *command, const char *group)
 {
-    return name_in_group(command->name, group) || name_in_group(command->alias, group);
+    size_t bytes = strlen(group);
+    return strncmp(command->name, group, bytes) == 0 && command->name[bytes] == ' ';
 }
 
 /* A full section has no NULL at its end. */
@@ -180,10 +175,10 @@ static void usage(const struct asked *asked, const char *group, FILE *out)
     fprintf(out, "\nexit codes: %s\n", commands->exits);
 }
 
-/* The number of argv's words that make up this name, which may be NULL; 0: they do not. */
+/* The number of argv's words that make up this name; 0: they do not. */
 static int name_match(const char *name, int argc, char **argv)
 {
-    const char *words = name == NULL ? "" : name;
+    const char *words = name;
     int used = 0;
     while (*words != '\0') {
         size_t bytes = strcspn(words, " ");
@@ -224,15 +219,12 @@ static const char *command_hint(const struct asked *asked, const char *group, ch
                                       : command_at(asked->commands, i - ARRAY_COUNT(BUILT_IN));
         if (command == NULL) return hint;
         if (group != NULL && !in_group(command, group)) continue;
-        const char *names[] = {command->name, command->alias};
-        for (size_t n = 0; n < ARRAY_COUNT(names) && names[n] != NULL; n++) {
-            bool whole;
-            unsigned distance = name_distance(asked, names[n], &whole);
-            if (distance >= best) continue;
-            best = distance;
-            snprintf(hint, HINT_BYTES, "; did you mean `%s %.*s`?", asked->commands->program,
-                     (int)strcspn(command->name, whole ? "" : " "), command->name);
-        }
+        bool whole;
+        unsigned distance = name_distance(asked, command->name, &whole);
+        if (distance >= best) continue;
+        best = distance;
+        snprintf(hint, HINT_BYTES, "; did you mean `%s %.*s`?", asked->commands->program,
+                 (int)strcspn(command->name, whole ? "" : " "), command->name);
     }
 }
 
@@ -264,7 +256,6 @@ static int command_usage(const struct commands *commands, const struct command *
         putchar('\n');
         print_wrapped("", command->details, HELP_COLUMNS);
     }
-    if (command->alias != NULL) printf("\nAlias: `%s %s`.\n", commands->program, command->alias);
     if (has_options) printf("\noptions:\n");
     command_options_print(command->options);
     command_options_print(command->shared);
@@ -434,7 +425,6 @@ static int run(struct asked asked)
     int used = 0;
     for (size_t i = 0; (command = command_at(commands, i)) != NULL; i++) {
         int words = name_match(command->name, asked.argc, asked.argv);
-        if (words == 0) words = name_match(command->alias, asked.argc, asked.argv);
         if (words <= used) continue;
         best = command;
         used = words;

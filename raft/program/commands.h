@@ -17,8 +17,6 @@ struct cli; /* What all commands of a program share. Each program defines its ow
 
 struct command {
     const char *name; /* "chat tail" */
-    /* Another name that is accepted, but not listed; may be NULL. */
-    const char *alias;
     /* "CHAT [TEXT]" or "NODE ...", from which their number is checked; NULL: none. */
     const char *arguments;
     unsigned arguments_max; /* With "...": the limit, if it is below COMMAND_WORDS_MAX. */

@@ -355,10 +355,7 @@ void options_usage(const struct option options[], size_t count)
         if (options[i].name == NULL || is_alias(&options[i])) continue;
         snprintf(left, sizeof(left), "--%s %s", options[i].name,
                  options[i].value == NULL ? "" : options[i].value);
-        printf("  %-28s  %s", left, options[i].help);
-        if (i + 1 < count && is_alias(&options[i + 1]))
-            printf(" (alias: --%s)", options[i + 1].name);
-        putchar('\n');
+        printf("  %-28s  %s\n", left, options[i].help);
     }
 }
 

@@ -201,7 +201,7 @@ def find_row(name: str) -> Row | None:
             words = f"chat --users {1000 if int(rate) > 10000 else 200} --rate {rate} --seconds {SECONDS}"
             return Row(f"delivery of {rate} direct messages per second", partial(on_dev, words, [""]))
         case ["fan"]:
-            return Row("delivery to a channel", partial(on_dev, "fan --seconds 1", ["one message: ", "eight: "]))
+            return Row("delivery to a channel", partial(on_dev, "fanout --seconds 1", ["one message: ", "eight: "]))
         case ["login"]:
             return Row("logins", partial(on_dev, "login", ["first: ", "later: "]))
         case ["idle"]:

@@ -183,7 +183,7 @@ describe('limits on growth', { timeout: 120000 }, () => {
 });
 
 describe('the work budget', { timeout: 120000 }, () => {
-    before(() => rig.restart({ 'limit-work': 20 }));
+    before(() => rig.restart({ 'limit-cpu': 20 }));
 
     test('requests beyond it are delayed, not refused, and keep their order', async () => {
         const user = rig.user();
@@ -231,7 +231,7 @@ describe('the work budget', { timeout: 120000 }, () => {
 });
 
 describe('shared pools', { timeout: 120000 }, () => {
-    before(() => rig.restart({ workers: 1, reach: '127.0.0.0/8' }));
+    before(() => rig.restart({ workers: 1, 'allow-network': '127.0.0.0/8' }));
 
     test("one user's slow push services get only half of the outgoing requests", async (t) => {
         const user = rig.user();
@@ -267,7 +267,7 @@ describe('shared pools', { timeout: 120000 }, () => {
 
 /* Without the work budget, so that the memory fills in seconds. */
 describe('memory', { timeout: 300000 }, () => {
-    before(() => rig.restart({ memory: MEMORY, workers: 1, 'limit-work': 0, 'limit-user': 0 }));
+    before(() => rig.restart({ memory: MEMORY, workers: 1, 'limit-cpu': 0, 'limit-user': 0 }));
 
     /* No password is hashed here, so the 64 MiB for that must stay unused. */
     async function withinMemory() {

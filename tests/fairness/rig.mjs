@@ -71,7 +71,6 @@ export class Rig {
 
     /* Starts the front-end again, with these options in place of those given before. */
     async restart(options) {
-        const help = await chatd('--help');
         const all = {
             mail: `smtp://127.0.0.1:${this.smtp.address().port}`,
             'mail-from': 'parley@example.org',
@@ -82,12 +81,10 @@ export class Rig {
             'oidc-secret': this.cluster.path('secret'),
             ...options,
         };
-        // An alias is listed as "(alias: --name)".
-        const known = Object.entries(all).filter(([name]) => help.match(`--${name}[ )]`));
         await this.cluster.killFront(1);
         await this.cluster.startFront(
             1,
-            known.flatMap(([name, value]) => [`--${name}`, value]),
+            Object.entries(all).flatMap(([name, value]) => [`--${name}`, value]),
         );
     }
 

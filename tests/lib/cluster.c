@@ -79,7 +79,7 @@ static void start_all(const struct cluster *cluster, const char *options)
 {
     char *text = NULL;
     int rv = cluster_parley(cluster, &text,
-                            "dev --detach --port %u --nodes %u --fronts %u --web '%s'%s%s",
+                            "dev --detach --port %u --nodes %u --frontends %u --web '%s'%s%s",
                             cluster->port, cluster->nodes, cluster->fronts, web_folder(),
                             cluster->search ? "" : " --no-search", options);
     if (rv != 0) {

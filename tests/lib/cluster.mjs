@@ -84,7 +84,7 @@ export class Cluster {
             cluster.nodes = numbers(nodes);
             if (settings) await cluster.file('chatd.ini', ['[chatd]', ...settings, ''].join('\n'));
             await cluster.#startDev([
-                ...['--nodes', nodes, '--fronts', fronts, ...options],
+                ...['--nodes', nodes, '--frontends', fronts, ...options],
                 ...(partitions ? ['--partitions', partitions] : []),
                 ...(encryption ? [] : ['--no-e2ee']),
             ]);
@@ -236,7 +236,7 @@ export class Cluster {
         return [
             ...['--listen', this.address(1000 + n), '--ops', this.address(1100 + n)],
             ...['--nodes', this.nodeAddresses, '--key', `HS256::${this.path('secret')}`],
-            ...['--reach', '127.0.0.0/8', '--origin', this.origin(1), '--workers', 1],
+            ...['--allow-network', '127.0.0.0/8', '--origin', this.origin(1), '--workers', 1],
         ];
     }
 

@@ -40,7 +40,7 @@ export async function assembleCast(t) {
     });
     await t.do('chat.role', { chat, user: owner, users: [admin], role: 'admin' });
     await t.do('chat.role', { chat, user: owner, users: [reader], role: 'reader' });
-    await t.do('parley hook add --to', { chat });
+    await t.do('parley webhook add --to', { chat });
     await t.do('parley command add', { chat });
     await t.do('hook.new', { chat, user: admin });
     for (const user of [...founders, late, owner]) await t.do('push.add', { user });
@@ -71,7 +71,7 @@ export async function assembleCast(t) {
     await t.do('parley user erase', { user: erased });
     await t.do('me.device.drop', { user: boss, victim: await addTokenClient(t, boss) });
     await t.do('a day passes');
-    await t.do('parley user silence', { user: silenced, silenced: true });
+    await t.do('parley user mute', { user: silenced, silenced: true });
     await t.do('single sign-on', { user: null });
     for (const name of ['send', 'chat.new']) await t.do(name, { chat, user: silenced });
     // Every kind of actor acts at least once, even with a revoked credential.

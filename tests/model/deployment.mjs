@@ -42,7 +42,7 @@ export class Deployment {
             ...['--oidc', this.provider.issuer, '--oidc-client', this.provider.client],
             ...['--oidc-secret', secret, '--oidc-days', '1'],
             ...['--mail', `smtp://127.0.0.1:${this.receivers.mailbox.port}`],
-            ...['--mail-from', 'chat@example.org', '--mail-after', '1'],
+            ...['--mail-from', 'chat@example.org', '--digest-after', '1'],
             ...['--health-messages', 'off'], // They would arrive in the middle of any step.
         ];
         await Promise.all(FRONTS.map((j) => this.startFront(j)));

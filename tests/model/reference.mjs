@@ -250,8 +250,8 @@ export class World {
     links = []; // Password reset links.
     invitations = [];
     markers = new Map(); // Marker -> {kind, author}.
-    people = 'all'; // The setting `org people`.
-    notices = 'text'; // The setting `org notices`.
+    people = 'all'; // The setting `org visibility`.
+    notices = 'text'; // The setting `org notifications`.
     secondFactor = 'optional'; // The setting `org second-factor`.
     life = null; // The account that ops/lives.mjs follows.
     operator = new User('hook', 'operator', 'operator');

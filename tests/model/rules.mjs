@@ -110,7 +110,7 @@ export const FACT = {
     chat: (id) => `the activity in ${id}`,
     event: (id, s) => `event ${s} of ${id}`,
     presence: (id) => `the presence of ${id}`,
-    noticeText: 'text that `org notices` hides',
+    noticeText: 'text that `org notifications` hides',
 };
 
 function addVisibleInChat(visible, chat, user) {

@@ -62,9 +62,9 @@ export async function takeTour(t, cast) {
         await t.do(name, { chat, user: member });
     const hook = t.world.users.find(({ path, maker }) => path && maker);
     const { maker } = hook;
-    await t.do('parley user silence', { user: maker, silenced: true });
+    await t.do('parley user mute', { user: maker, silenced: true });
     await t.do('bot.adopt', { bot: hook, user: cast.owner });
-    await t.do('parley user silence', { user: maker, silenced: false });
+    await t.do('parley user mute', { user: maker, silenced: false });
     for (const name of ['await a digest', 'unsubscribe']) await t.do(name);
     for (const earlier of t.history.filter(({ op }) => op === 'chat.new'))
         await t.do('repeat the creation of a group', { history: [earlier] });

@@ -73,7 +73,7 @@ export class Watchdog {
         if (output.isNotice) this.run.attempt(() => this.#checkNotice(output, markers));
     }
 
-    /* A notice shows a message's text only if `org notices` has allowed that since it was sent. */
+    /* A notice shows a message's text only if `org notifications` has allowed that since it was sent. */
     #checkNotice(output, markers) {
         for (const marker of markers.filter(
             (each) => this.world.markers.get(each).kind === 'message',

@@ -252,7 +252,7 @@ class Damage(unittest.TestCase):
             run("restore", WORK / "seed", *NEW)
         shutil.copytree(WORK / "new", WORK / "snapshot", ignore=shutil.ignore_patterns("peers"))
         with new_node(0):
-            run("user", "silence", "alice", "--hours", 1, *NEW)
+            run("user", "mute", "alice", "--hours", 1, *NEW)
             post(2)
         self.assertIn(b"a/silen", place.read("revocations/latest"))
         place.delete("revocations/latest")

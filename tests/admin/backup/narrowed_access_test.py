@@ -4,7 +4,7 @@ import base64
 from kit import FRONT, OneNodeCase, cli, main
 
 WIDE = {"join": "open", "history": "all", "preview": "open", "add": "members", "color": "red"}
-POLICIES = {"visibility": "shared", "notices": "none", "encrypt": "default", "second-factor": "everyone"}
+POLICIES = {"visibility": "shared", "notifications": "none", "encrypt": "default", "second-factor": "everyone"}
 SERIES = {"at": 4000000000000, "repeat": {"every": "day", "start": "2027-01-04T09:30", "tz": "UTC"}}
 
 

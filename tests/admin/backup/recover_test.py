@@ -120,7 +120,7 @@ class Recover(ClusterCase):
         other_id = self.cluster.init(at(1), "--partitions", 1).stdout.split()[1]
         conflict = f"different clusters: {at(1)} is in {other_id}, {at(3)} is in {self.new_id}"
         watch("status", ALL).says(conflict).want("status names both clusters", 10)
-        for words in "org keep --days 5", "cluster replace 3", "backup mixed", "backup revocations mixed":
+        for words in "org retention --days 5", "cluster replace 3", "backup mixed", "backup revocations mixed":
             tested(*words.split(), ALL).want(f"{words} does not pick a cluster", 10, "nothing was done", conflict)
         status = tested("status", "--json", "--nodes", at(3))  # The other cluster's address is in its map.
         status.want("status stays with the named cluster", 10, f'"cluster":"{self.new_id}"')

@@ -85,7 +85,7 @@ async function populate() {
     await anna.ask('chat.role', { c: group, users: ['dora'], role: 'admin' });
     hook = await dora.ask('hook.new', { c: group, name: 'Alerts' });
     const to = `http://127.0.0.1:${receiver.address().port}/`;
-    await cluster.parley('hook', 'add', 'Archive', '--chat', group, '--to', to);
+    await cluster.parley('webhook', 'add', 'Archive', '--chat', group, '--to', to);
     const slack = ['--to', `${to}command`, '--format', 'slack', '--url', cluster.origin()];
     await cluster.parley('command', 'add', 'deploy', '--chat', group, ...slack);
     await anna.ask('command', { c: group, name: 'deploy' });
@@ -145,7 +145,7 @@ async function revoke() {
     await cluster.parley('user', 'role', zoe.id, 'member');
     await cluster.parley('user', 'deactivate', 'dora');
     assert.ok(await join('walter', invitation));
-    await cluster.parley('keep', short, '--bytes', '2000');
+    await cluster.parley('retention', short, '--bytes', '2000');
     await until('a trim', async () => (await texts(short)).length === 1);
     await cluster.parley('backup', 'revocations', kept);
 }
@@ -172,7 +172,7 @@ before(async () => {
     await until('she is listed', isWaitingForDigest);
     await zoe.ask('push.set', { mail: false });
     await cluster.stopFront(1);
-    await cluster.startFront(1, [...mail, '--mail-after', '1']);
+    await cluster.startFront(1, [...mail, '--digest-after', '1']);
     await until('she is not listed', async () => !(await isWaitingForDigest()));
     await cluster.stopFront(1);
     await cluster.startFront(1, mail);
@@ -202,7 +202,7 @@ test('the revocations hold no message, and no login of an erased user', LIMIT, a
 test('front-ends serve nothing until an interrupted restore is finished', LIMIT, async () => {
     await cluster.replaceNodes(3);
     posted.length = service.told.length = mailbox.mails.length = 0;
-    cluster.spawn('chatd-1', [...mail, '--mail-after', '1']);
+    cluster.spawn('chatd-1', [...mail, '--digest-after', '1']);
     const obstacle = cluster.path('logd-3/identity.new');
     await run('mkdir', [obstacle]);
     await refusal(cluster.parley('restore', kept, ...first));

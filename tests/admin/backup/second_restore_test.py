@@ -109,7 +109,7 @@ class SecondRestore(MonthlyCase):
         alice.do("chat.ban", c=group, users=["banned"])
         alice.do("chat.add", c=group, users=["bob"])
         alice.do("chat.role", c=group, users=["bob"], role="admin")
-        cli("org", "notices", "none").ok()
+        cli("org", "notifications", "none").ok()
         cli("backup", "revocations", "restored").ok()
 
         result = self.restore("late", "--revocations", "restored")

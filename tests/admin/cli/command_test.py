@@ -139,11 +139,11 @@ class Every(unittest.TestCase):
                 ([*export, "--since", "24-12-26"], "the year first"),
                 ([*backup, "open", "--key", ""], "the value is empty"),
                 ([*backup, ""], "is empty"),
-                (["org", "keep", "--hot-days", "-1"], "from 0 to 36500"),
-                (["org", "keep", "--hot-days", "1e3"], "from 0 to 36500"),
+                (["org", "retention", "--hot-days", "-1"], "from 0 to 36500"),
+                (["org", "retention", "--hot-days", "1e3"], "from 0 to 36500"),
                 (["cold", "sweep", *HERE], "--after is required"),
                 (["cold", "sweep", "--after", "60"], "with a unit"),
-                (["chat", "list", *HERE, "--who="], "the value is empty")]:
+                (["chat", "list", *HERE, "--user="], "the value is empty")]:
             with self.subTest(words):
                 done = run(*words)
                 self.assertEqual((done.code, cause in done.stderr.splitlines()[-1]), (2, True), done)
@@ -153,8 +153,8 @@ class Every(unittest.TestCase):
                 ("stauts", "`parley status`"), ("STATUS", "`parley status`"), ("part", "`parley partitions`"),
                 ("user lsit", "`parley user list`"), ("usr list", "`parley user list`"),
                 ("clustr", "`parley cluster`"), ("help bakup", "`parley backup`"), ("hlep", "`parley help`"),
-                ("kepe", "`parley retention`"), ("backup lsit folder", "`parley backup list`"),
-                ("status --jsno", "--json"), ("audit --snce=1d", "--since"), ("audit --waht", "--action"),
+                ("retnetion", "`parley retention`"), ("backup lsit folder", "`parley backup list`"),
+                ("status --jsno", "--json"), ("audit --snce=1d", "--since"), ("audit --actoin", "--action"),
                 ("status --cluster-crt x", "--cluster-cert"), ("status --hlep", "--help"),
                 ("frobnicate", None), ("user zap", None), ("user stauts", None), ("status extra", None),
                 ("status --zap", None), ("x" * 300, None), ("status --" + "x" * 300, None)]:
@@ -162,23 +162,6 @@ class Every(unittest.TestCase):
                 done = run(*typed.split())
                 self.assertEqual((done.code, re.findall(r"did you mean (.*)\?", done.stderr)),
                                  (2, [meant] if meant else []))
-
-    def test_the_help_teaches_the_name_and_the_alias_works_too(self):
-        for name, alias in [("retention", "keep"), ("org retention", "org keep"), ("webhook add", "hook add"),
-                            ("org notifications", "org notices"), ("org visibility", "org people"),
-                            ("user mute", "user silence"),
-                            ("bench reconnect", "bench back"), ("bench fanout", "bench fan")]:
-            self.assertEqual((name.split() in COMMANDS, alias.split() in COMMANDS), (True, False))
-            self.assertIn(f"usage: parley {name} ", run(*alias.split(), "--help").stdout)
-        self.assertIn("webhook add", run("hook", "--help").stdout)
-        for words, name, alias in [("audit", "--user=a", "--who=a"), ("audit", "--action=a", "--what=a"),
-                                   ("chat list", "--user=a", "--who=a"), ("retention", "--default", "--as-all"),
-                                   ("dev", "--frontends=1", "--fronts=1"), ("cluster add", "--dry-run", "--plan"),
-                                   ("cluster init", "--single-node", "--alone"), ("invite", "--channel=a", "--group=a"),
-                                   ("cluster replace", "--address=a:1", "--at=a:1")]:
-            usage = run(*words.split(), name, alias, "--help").stdout
-            listed = [left.split()[0] for left in entries(usage)]
-            self.assertEqual([flag.split("=")[0] in listed for flag in (name, alias)], [True, False])
 
     def test_a_time_may_be_written_in_the_usual_ways(self):
         for time in ("2028-02-29", "2026-12-24 18:30:05", "2026-12-24 18:30 utc", "2026-12-24T18:30:05Z"):
@@ -224,26 +207,26 @@ class WithAChat(unittest.TestCase):
         (WORK / "no-buckets/logd.ini").touch()
         looking = [["status"], ["search", "status"], ["partitions"], ["retention", chat], ["user", "list"],
                    ["user", "show", "alice"], ["bot", "list"], ["org", "profile"],
-                   ["org", "people"], ["org", "notices"],
-                   ["org", "keep"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
+                   ["org", "visibility"], ["org", "notifications"],
+                   ["org", "retention"], ["audit"], ["chat", "list"], ["chat", "tail", chat],
                    ["chat", "export", chat, f"{new}-chat"], ["user", "export", "alice", f"{new}-user"],
                    ["backup", f"{new}-backup"], ["cold", "status"], ["cluster", "regions"],
                    ["chat", "restore", f"{new}-backup", chat, "--dry-run"], ["chat", "delete", doomed, "--dry-run"],
                    ["user", "erase", "alice", "--dry-run"], ["sso", "issuers"], ["namespace", "list"], ["check"]]
-        changing = [["cluster", "upgrade"], ["keep", chat, "--forever"], ["invite", *url], ["check", "--repair"],
+        changing = [["cluster", "upgrade"], ["retention", chat, "--forever"], ["invite", *url], ["check", "--repair"],
                     ["user", "add", new, *url], ["user", "reset", new, *url],
                     ["user", "role", new, "member"], ["user", "set-login", new, f"{new}@example.org"],
                     ["user", "logout", new], ["sso", "move", "https://old.example", "https://id.example"],
                     ["sso", "link", new, "https://id.example", new], ["sso", "unlink", new],
-                    ["user", "silence", new, "--hours", 1], ["user", "deactivate", new],
+                    ["user", "mute", new, "--hours", 1], ["user", "deactivate", new],
                     ["user", "activate", new], ["user", "erase", new],
                     ["bot", "add", f"{new}bot"], ["bot", "token", f"{new}bot"],
-                    ["bot", "remove", f"{new}bot"], ["hook", "add", f"{new}hook", *hook],
+                    ["bot", "remove", f"{new}bot"], ["webhook", "add", f"{new}hook", *hook],
                     ["command", "add", new, "--to", "https://bot.example", *hook],
                     ["namespace", "create", f"{new}-app"], ["namespace", "set", f"{new}-app", "--quota", "2GB"],
                     ["namespace", "rotate", f"{new}-app"], ["namespace", "remove", f"{new}-app", "--yes"],
                     ["org", "profile", "--name", "Acme"],
-                    ["org", "people", "all"], ["org", "notices", "text"], ["org", "keep", "--forever"],
+                    ["org", "visibility", "all"], ["org", "notifications", "text"], ["org", "retention", "--forever"],
                     ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"],
                     ["chat", "owner", chat, "alice"], ["chat", "archive", chat], ["chat", "unarchive", chat],
                     ["chat", "delete", doomed], ["chat", "restore", f"{new}-backup", doomed],
@@ -271,7 +254,7 @@ class OnACluster(WithAChat):
             self.assertEqual((done.code, bool(said)), (0, changes), done)
 
     def test_cold_history_needs_a_bucket(self):
-        for words in (["org", "keep", "--hot-days", 90], ["cold", "verify"], ["cold", "sweep", "--after", "60d"]):
+        for words in (["org", "retention", "--hot-days", 90], ["cold", "verify"], ["cold", "sweep", "--after", "60d"]):
             done = run(*words, *HERE)
             self.assertEqual((done.code, "no node has a bucket" in done.stderr), (1, True), done)
 
@@ -306,7 +289,7 @@ class OnACluster(WithAChat):
         chat = self.alice.ask("chat.new", key="titled", title=title)["c"]
         for words in [["chat", "post", title, "by title"], ["chat", "tail", title],
                       ["chat", "export", title, "titled"], ["retention", title, "--days", 9],
-                      ["invite", "--group", title, *url], ["bot", "add", "titled", "--chat", title],
+                      ["invite", "--channel", title, *url], ["bot", "add", "titled", "--chat", title],
                       ["webhook", "add", "in", "--chat", title, *url],
                       ["command", "add", "titled", "--to", "https://bot.example", "--chat", title, *url]]:
             self.assertEqual(run(*words, *HERE).code, 0, words)
@@ -458,7 +441,7 @@ class LoneNode(unittest.TestCase):
         named = {**os.environ, "PARLEY_NODES": f"{self.NODE},{NOWHERE},127.0.0.1:{PORT + 9}"}
         done = self.init(env=named)
         self.assertEqual((done.code, "is one of several" in done.stderr), (2, True))
-        self.assertEqual(self.init("--alone", env=named).code, 0)
+        self.assertEqual(self.init("--single-node", env=named).code, 0)
 
     def test_people_are_asked(self):
         for answer, code in ((b"\n", 2), (b"no\n", 2), (b" Y\n", 0)):

@@ -18,7 +18,7 @@ STREAMS = [f"c/{n}" for n in (1, 2, 3, 4, 6, 7, 9, 12, 13, 14, 15, 18, 20, 24, 2
 def read_every_partition(*options, **how):
     def read(stream):
         try:
-            return cli("keep", stream, *options, **how).out
+            return cli("retention", stream, *options, **how).out
         except subprocess.TimeoutExpired:
             return ""
 
@@ -37,7 +37,7 @@ class Advice(ClusterCase):
     def works(self, what):
         watch("status").want(f"{what}: status", 0, "\nhealthy")
         self.days += 1
-        cli("org", "keep", "--days", self.days).want(f"{what}: a write", 0)
+        cli("org", "retention", "--days", self.days).want(f"{what}: a write", 0)
 
     def follow(self, what, beginning, message=None):
         """Run the command with this beginning that the message, or else `parley status`, advises."""
@@ -114,7 +114,7 @@ class Advice(ClusterCase):
         self.start(1, 2)  # In the order of troubleshooting.md: the node that kept its folder, then one at a time.
         watch("status").says("16 with a leader")
         self.start(3)
-        watch("org", "keep").ok().want("the write after the copies survives", 0, f"{self.days} days")
+        watch("org", "retention").ok().want("the write after the copies survives", 0, f"{self.days} days")
         self.works("two old folders")
 
     def renew_a_certificate(self):

@@ -89,7 +89,7 @@ class Settings(ClusterCase):
         key = {"data_key": self.cluster.dir / "data.key"}
         bucket = {"cold_bucket": f"http://{at(9)}/history", "cold_bucket_login": self.cluster.dir / "login"}
         self.cluster.node(1, **key, **bucket)
-        cli("cluster", "init", "--nodes", at(1), "--alone", "--partitions", 1).ok()
+        cli("cluster", "init", "--nodes", at(1), "--single-node", "--partitions", 1).ok()
         self.cluster.node(2, **key, **bucket)
         for settings, missing in (bucket, "data-key"), (key, "cold-bucket"):
             self.cluster.node(3, **settings)

@@ -32,7 +32,7 @@ class Copies(ClusterCase):
         peers = Path("logd-1/peers")
         for _ in range(2):
             before = peers.read_bytes()
-            cli("org", "keep", "--days", days).want("a write without node 2", 0, f"{days} days")
+            cli("org", "retention", "--days", days).want("a write without node 2", 0, f"{days} days")
             until(lambda: peers.read_bytes() != before, "node 1 records the progress of node 3")
         self.cluster.kill(1, 3)
 
@@ -56,7 +56,7 @@ class Copies(ClusterCase):
         self.cluster.start(2, 3)
         watch("status", "--json").says('"copy_awaits":1,').want("the copy waits", 10)
         self.cluster.start(1)
-        watch("org", "keep").ok().want("nothing is lost", 0, "77 days")
+        watch("org", "retention").ok().want("nothing is lost", 0, "77 days")
         self.replace()
         healthy("the restored node was replaced")
 
@@ -71,7 +71,7 @@ class Copies(ClusterCase):
         os.remove("logd-3/peers")
         self.cluster.start(3)
         watch("status").says("2 with a leader")
-        cli("org", "keep", "--days", 78).want("two nodes take writes", 0, "78 days")
+        cli("org", "retention", "--days", 78).want("two nodes take writes", 0, "78 days")
         self.cluster.start(1)
         healthy("all are back")
 
@@ -83,12 +83,13 @@ class Copies(ClusterCase):
         os.rename("logd-3/peers", "old/peers")
         self.put_back()
         self.cluster.start(2, 3)
-        watch("org", "keep").ok().want("the write is missing", 0, "78 days")
+        watch("org", "retention").ok().want("the write is missing", 0, "78 days")
         self.cluster.start(1)
         watch("status").says("possible loss").want("the loss is reported", 10)
         # Node 1 wins the next election if its last term happens to be the later one. Each partition
         # stores the setting and has its own election, so the write may also survive in only one.
-        shown = watch("org", "keep").until("it answers", lambda result: result.code == 0 or "only some" in result.out)
+        shown = watch("org", "retention").until(
+            "it answers", lambda result: result.code == 0 or "only some" in result.out)
         if shown.code != 0 or "78 days" in shown.out:
             watch("log", "dump", "logd-1/overwritten").want("the lost write is saved", 0, f'value="{79 * 86400000}"')
         self.replace()

@@ -28,7 +28,7 @@ class Move(ClusterCase):
         self.cluster.node(3, client=at(6), peer=at(106))
         watch("partitions", "--nodes", at(1, 2, 6)).ok()
         cli("status", "--nodes", at(1, 2, 6)).want("status says who moved", 10, "parley cluster move")
-        refusal = cli("cluster", "replace", 3, "--at", at(6), "--nodes", at(1, 2, 3))
+        refusal = cli("cluster", "replace", 3, "--address", at(6), "--nodes", at(1, 2, 3))
         refusal.want("replace is not for that", 1, "parley cluster move")
         move(at(1, 2, 6)).want("one moved", 0, " 1 node")
         status(1).ok().want("the others know where it is", 0, f"{at(6)} ")

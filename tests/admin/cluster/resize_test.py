@@ -21,7 +21,7 @@ class Resize(ClusterCase):
         self.cluster.nodes[number].wait().want(f"node {number} says so", 2, f"node {number} was removed")
 
     def people_chat(self, what):
-        cli("bench", "chat", "--fronts", at(1001), "--secret", self.cluster.secret, "--users", 2, "--rate", 20,
+        cli("bench", "chat", "--frontends", at(1001), "--secret", self.cluster.secret, "--users", 2, "--rate", 20,
             "--seconds", 1, "--json").want(what, 0, '"errors":0')
 
     def test_one_node_becomes_five_and_then_one(self):
@@ -32,7 +32,7 @@ class Resize(ClusterCase):
         self.cluster.certificates(self.cluster.dir, 5)
         self.configure(nodes=at(1, 5), **self.cluster.tls("anna"))
         self.start(1, 2, 3)
-        self.cluster.init(at(1), "--alone", "--partitions", 4).want("a cluster", 0, "1 node")
+        self.cluster.init(at(1), "--single-node", "--partitions", 4).want("a cluster", 0, "1 node")
         self.cluster.front(1, nodes=at(1), **self.cluster.tls("front"))
         self.people_chat("people chat on one node")
         self.cluster.user("alice").send(CHAT, "hi")
@@ -50,7 +50,7 @@ class Resize(ClusterCase):
 
     def grow_to_three(self):
         first = ["--nodes", at(1)]
-        cli("cluster", "add", at(2), at(3), "--plan", *first).want("the plan", 0, "3 nodes", "1 can fail")
+        cli("cluster", "add", at(2), at(3), "--dry-run", *first).want("the plan", 0, "3 nodes", "1 can fail")
         self.assertNotIn(at(2), cli("status", *first).ok().out, "a plan changes nothing")
         cli("cluster", "add", at(2), *first).want("not two nodes", 1, "would have 2 nodes")
         cli("cluster", "add", at(2), at(3), *first).want("three nodes", 0, "4 of 4 partitions")
@@ -58,7 +58,7 @@ class Resize(ClusterCase):
     def grow_to_five(self):
         self.cluster.start(4)
         for mode in "require", "accept":
-            refusal = cli("cluster", "add", at(4), "--plan", "--cluster-tls", mode)
+            refusal = cli("cluster", "add", at(4), "--dry-run", "--cluster-tls", mode)
             refusal.want(f"a node without a certificate, asked by {mode}", 1, at(4), "no certificate")
         self.cluster.stop(4)
 
@@ -108,7 +108,7 @@ class Resize(ClusterCase):
         watch("upgrade-check").says("three nodes").want("a lone node", 1)
         top = watch("top", "--json").until("top sees the writes", lambda now: now.json["nodes"][0].get("commit_p99_us"))
         self.assertEqual(top.json["nodes"][0]["node"], 5)
-        audit = cli("audit", "--what", "cluster")
+        audit = cli("audit", "--action", "cluster")
         audit.want("adding is recorded", 0, "nodes 2, 3")
         audit.want("removing too", 0, "nodes 1, 4")
 

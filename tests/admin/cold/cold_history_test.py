@@ -81,7 +81,7 @@ class Scenario(unittest.TestCase):
         self.addCleanup(self.stop_store)
         self.start_store()
         s3("PUT", "history?versioning=", b"<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
-        self.dev("--fresh", "--nodes", self.NODES, "--fronts", 1, "--partitions", 2, "--port", PORT, *BUCKET,
+        self.dev("--fresh", "--nodes", self.NODES, "--frontends", 1, "--partitions", 2, "--port", PORT, *BUCKET,
                  *self.OPTIONS)
         self.addCleanup(stop_dev)
         generator = random.Random(1)
@@ -220,11 +220,11 @@ class Nodes(Scenario):
 
     def test_disks_shrink_and_nodes_come_and_go(self):
         self.kill_node(3)
-        self.assertIn("node 3, which is down", parley("org", "keep", "--hot-days", 90, code=10))
+        self.assertIn("node 3, which is down", parley("org", "retention", "--hot-days", 90, code=10))
         for options, cause in [([], "node 3 has no bucket"),
                                (["--cold-bucket", f"{STORE}/history/other", *CREDENTIALS], "need the same one")]:
             node = self.start_node(3, *options)
-            self.assertIn(cause, parley("org", "keep", "--hot-days", 90, code=1))
+            self.assertIn(cause, parley("org", "retention", "--hot-days", 90, code=1))
             self.assertIn(cause, parley("status", code=10))
             node.kill()
         self.assertEqual(objects(), set())
@@ -323,7 +323,7 @@ class Losses(Scenario):
         self.delete(self.MESSAGES - 2)
         until(lambda: self.causes() == {"bucket"} and metric(201, "parley_logd_cold_failing_seconds") > 0)
         self.assertIn("unable to use the bucket", parley("status", code=10))
-        self.assertIn("unable to use the bucket", parley("org", "keep", "--hot-days", 30, code=10))
+        self.assertIn("unable to use the bucket", parley("org", "retention", "--hot-days", 30, code=10))
         self.assertIn("is not responding", parley("cold", "verify", *CREDENTIALS, code=1))
         self.assertIn("unavailable", parley("chat", "export", "all", WORK / "none", code=1))
         self.assertFalse((WORK / "none").exists())
@@ -400,7 +400,7 @@ class Restores(Scenario):
         for i in range(90):
             self.ana.send(self.red, f"filler {i}")
         roles = self.roles()
-        parley("org", "keep", "--hot-days", "0.00000001")
+        parley("org", "retention", "--hot-days", "0.00000001")
         until(lambda: poll("cold", "status")["records"] > status["records"] and self.idle())
         self.delete(200)
         self.stop_store()
@@ -410,7 +410,7 @@ class Restores(Scenario):
         shutil.copy(WORK / "second/revocations/latest", WORK / "first/revocations/latest")
 
         stop_dev()
-        restore = ["--fresh", "--restore", WORK / "first", "--nodes", 1, "--fronts", 1, "--port", PORT]
+        restore = ["--fresh", "--restore", WORK / "first", "--nodes", 1, "--frontends", 1, "--port", PORT]
         self.assertIn("cannot read the bucket", self.dev(*restore, code=1))
         self.start_store()
         old = objects()
@@ -456,7 +456,7 @@ class Repartitions(Scenario):
         parley("backup", WORK / "backup")
         self.delete(10)
         parley("backup", "revocations", WORK / "backup")
-        self.dev("--fresh", "--restore", WORK / "backup", "--partitions", 40, "--nodes", 1, "--fronts", 1,
+        self.dev("--fresh", "--restore", WORK / "backup", "--partitions", 40, "--nodes", 1, "--frontends", 1,
                  "--port", PORT, *BUCKET, *self.OPTIONS)
         self.assertEqual(poll("cold", "status")["rules"], status["rules"])
         self.assert_history()

@@ -212,6 +212,14 @@ class Settings(ClusterCase):
         self.one.config("set", "turn", "login turn:a:1").ok()
         self.assertEqual(self.one.report()["stale"], [])
 
+    def test_the_old_names_of_settings_are_still_read(self) -> None:
+        add(self.one.chatd, "frame = https://a.example", "alt = wss://b.example/ws", "mail-after = 60",
+            "reach = 10.0.0.0/8", "limit-work = 100")
+        self.one.config("import").ok()
+        self.assertEqual(self.two.config("get", "--json").json["settings"], {
+            "embed-origin": ["https://a.example"], "other-frontend": ["wss://b.example/ws"], "digest-after": ["60"],
+            "allow-network": ["10.0.0.0/8"], "limit-cpu": ["100"]})
+
     def test_import_keeps_what_differs_or_would_expire(self) -> None:
         self.one.config("set", *MAIL).ok()
         Path("temporary").write_text("id:secret\ntoken\n")
@@ -336,10 +344,9 @@ class Table(unittest.TestCase):
             rows = re.findall(rf'{{"([\w-]+)",\s+\.flags =\s+SHARED_{daemon.upper()}(.*?)}}', source, re.S)
             usage = subprocess.check_output([BUILD / daemon, "--help"], text=True)
             self.assertEqual(
-                {name: ("LIST" in row, "PATH" in row or "SECRET" in row, re.findall(r'alias = "(.*)"', row))
-                 for name, row in rows},
-                {name: (value.endswith(" ..."), "FILE" in value, re.findall(r"alias: --([\w-]+)", text))
-                 for name, value, text in re.findall(r"^  --(\S+) (\S.*?)  (.*)", usage, re.M) if name not in local})
+                {name: ("LIST" in row, "PATH" in row or "SECRET" in row) for name, row in rows},
+                {name: (value.endswith(" ..."), "FILE" in value)
+                 for name, value in re.findall(r"^  --(\S+) (\S.*?)  ", usage, re.M) if name not in local})
 
 
 main(on_dev=True)

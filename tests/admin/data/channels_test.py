@@ -105,8 +105,8 @@ class Preview(Channel):
 
     def test_nobody_reads_while_users_see_only_those_in_their_groups(self):
         group = self.filled()
-        helper("org", "people", "shared")
-        self.addCleanup(helper, "org", "people", "all")
+        helper("org", "visibility", "shared")
+        self.addCleanup(helper, "org", "visibility", "all")
         self.assertEqual(self.readable(self.eve, *group), {False})
 
     def test_paging_tells_a_banned_user_nothing_about_the_matches(self):
@@ -300,10 +300,10 @@ class Delete(Channel):
         file = self.ana.upload(chat, "plan.txt", b"the plan")
         self.ana.send(chat, self.word, media=[{"id": file}])
         until(lambda: self.found(self.eve))
-        helper("keep", chat, "--forever")
+        helper("retention", chat, "--forever")
         self.assertEqual(status(self.ana.ask("chat.delete", c=chat)), 403)
         self.assertIn("--forever", parley("chat", "delete", chat, code=1))
-        helper("keep", chat, "--days", 30)
+        helper("retention", chat, "--days", 30)
         self.ana.do("chat.delete", c=chat)
         self.assert_gone(chat, self.ana, self.ben, self.eve, user("zoe"))
         self.assertEqual([who.download(chat, file) for who in (self.ana, self.eve)], [404, 404])

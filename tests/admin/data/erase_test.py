@@ -1,4 +1,4 @@
-"""`parley user export`, `user erase` and `org keep`: one person's data among those of others."""
+"""`parley user export`, `user erase` and `org retention`: one person's data among those of others."""
 import json
 import subprocess
 import unittest
@@ -18,7 +18,7 @@ def texts(user, chat):
 
 
 def retention(chat):
-    return json.loads(helper("keep", chat, "--json"))
+    return json.loads(helper("retention", chat, "--json"))
 
 
 class Person(unittest.TestCase):
@@ -156,17 +156,17 @@ class Many(unittest.TestCase):
         carol, dave, group = self.imported("aged", 2)
         held = self.imported("held", 2)[2]
         dave.send(group, "new")
-        helper("keep", held, "--forever")
-        self.assertEqual(parley("org", "keep", "groups", "--days", 30),
+        helper("retention", held, "--forever")
+        self.assertEqual(parley("org", "retention", "groups", "--days", 30),
                          "channels: 30 days\ndirect chats: forever\n")
         until(lambda: retention(group) == {"first": 3, "last": 3, "keep_ms": 30 * 86400000})
         self.assertEqual(retention(direct(carol, dave)), {"first": 1, "last": 1})
         self.assertEqual(retention(held), {"first": 1, "last": 2})
-        self.assertRegex(parley("keep", held, "--as-all"), "30 days.*default")
-        parley("org", "keep", "--days", 40)
-        until(lambda: "no records" in helper("keep", direct(carol, dave)))
-        until(lambda: "no records" in helper("keep", held))
-        self.assertEqual(parley("org", "keep", "--forever"), "channels: forever\ndirect chats: forever\n")
+        self.assertRegex(parley("retention", held, "--default"), "30 days.*default")
+        parley("org", "retention", "--days", 40)
+        until(lambda: "no records" in helper("retention", direct(carol, dave)))
+        until(lambda: "no records" in helper("retention", held))
+        self.assertEqual(parley("org", "retention", "--forever"), "channels: forever\ndirect chats: forever\n")
 
 
 main(on_dev=True)

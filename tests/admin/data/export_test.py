@@ -117,7 +117,7 @@ class Export(unittest.TestCase):
         erin = User("erin")
         hers = [erin.ask("chat.new", key=f"k{i}", title=f"Z\u00fcrich {i}")["c"] for i in range(5)]
         until(lambda: len(erin.chats()) == 5)
-        self.assertEqual(paged("--who", "erin"), sorted(hers))
+        self.assertEqual(paged("--user", "erin"), sorted(hers))
         self.assertEqual(paged(), listed())
         self.assertEqual(sorted(listed("ZUR")), sorted(hers))
         self.assertEqual(listed("alice bob"), ["d/alice/bob"])

@@ -35,7 +35,7 @@ class GroupDm(GroupDmCase):
     def test_commands_give_it_no_owner_bot_or_invitation(self):
         ann, bob = people(2)
         chat = self.start(ann, bob)
-        for words in (["hook", "add", "Hook", "--chat", chat], ["invite", "--group", chat],
+        for words in (["webhook", "add", "Hook", "--chat", chat], ["invite", "--channel", chat],
                       ["chat", "owner", chat, bob.id]):
             self.assertIn("is a group direct message", parley(*words, code=1))
 
@@ -161,7 +161,7 @@ class Channels(unittest.TestCase):
             self.assertEqual((chats["general"]["c"], chats["general"]["unread"]), (general, 0))
             self.assertEqual((texts(boss, general), texts(boss, busy)), (["secret"], ["ours"]))
         self.assertEqual(roles(boss, general)[boss.id], "owner")
-        parley("invite", "--group", "general")
+        parley("invite", "--channel", "general")
         helper("retention", general, "--days", 30)
         until(lambda: texts(boss, general) == [], "the notices before the old message do not keep it")
 

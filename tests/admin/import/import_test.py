@@ -306,7 +306,7 @@ class Guards(unittest.TestCase):
                                         thread_ts=f"{THEN + i % 7}.250100") for i in range(count)]})
         with subprocess.Popen(command("import", archive, "--json")) as first:
             until(lambda: b'"last":' in (told := subprocess.run(
-                command("keep", chat, "--json", build=BUILD), capture_output=True).stdout)
+                command("retention", chat, "--json", build=BUILD), capture_output=True).stdout)
                 and b'"last":0' not in told)
             first.kill()
         parley("import", archive)
@@ -319,9 +319,9 @@ class Guards(unittest.TestCase):
             **slack("aged", groups=[{"id": "G5", "name": "aged", "members": ["Uageda"]}]),
             "aged/2017-07-14.json": [said("Uageda", 1, "old"), said("Uageda", recent, "recent")]}))
         chat = User.named("alice aged").chats()["aged"]["c"]
-        helper("keep", chat, "--days", 30)
-        until(lambda: "records 1 to" not in helper("keep", chat))
-        self.assertIn("records 2 to 2", helper("keep", chat))
+        helper("retention", chat, "--days", 30)
+        until(lambda: "records 1 to" not in helper("retention", chat))
+        self.assertIn("records 2 to 2", helper("retention", chat))
 
 
 main(on_dev=True)

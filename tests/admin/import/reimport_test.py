@@ -243,12 +243,12 @@ class Later(unittest.TestCase):
         messages = [team.said("alice", 10, "expired"), team.said("alice", now - 20 * DAY, "kept"),
                     team.said("alice", now + 900 * DAY, "from the future")]
         alice, chat = team.first(messages[:2])
-        helper("keep", chat, "--days", 30)
-        until(lambda: "records 2 to" in helper("keep", chat))
+        helper("retention", chat, "--days", 30)
+        until(lambda: "records 2 to" in helper("retention", chat))
         archive = team.archive([*messages, team.said("bob", now - 19 * DAY, "late")])
         self.assertEqual(imported(archive)["messages"], (4, 2, 1, 1))
-        helper("keep", chat, "--days", 10)
-        until(lambda: "records 4 to 4" in helper("keep", chat))
+        helper("retention", chat, "--days", 10)
+        until(lambda: "records 4 to 4" in helper("retention", chat))
         self.assertEqual(imported(archive, build=BUILD)["messages"], (4, 0, 1, 3))
 
     def test_a_message_that_is_too_old_for_the_policy_is_not_appended(self):

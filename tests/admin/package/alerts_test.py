@@ -55,7 +55,7 @@ class Alerts(ClusterCase):
         self.alice = User("alice")
         self.mount("small", "400M")
         self.start_lone_node()
-        created = cli("cluster", "init", "--nodes", at(4), "--alone", "--partitions", 1)
+        created = cli("cluster", "init", "--nodes", at(4), "--single-node", "--partitions", 1)
         created.want("a lone node", 0, "1 node")
         self.start_misconfigured_front()
         self.check_names()

@@ -57,7 +57,7 @@ class Samples(unittest.TestCase):
         self.assertEqual(ask("POST", "/v1/join", json.dumps(fields), headers)[0].status, 200)
         answer, _ = ask("POST", "/v1/login", json.dumps(fields), headers)
         self.assertIn("Secure", answer.headers["Set-Cookie"])
-        self.assertNotIn("192.0.2.66", helper("audit", "--who", name))
+        self.assertNotIn("192.0.2.66", helper("audit", "--user", name))
         return answer.headers["Set-Cookie"].split(";")[0]
 
     def talk(self, cookie):

@@ -206,7 +206,7 @@ Test(signin, a_repeated_join_does_not_undo_a_removal)
     snprintf(owner, sizeof(owner), "%s", b.cookie);
     cr_assert_eq(post_as(&b, owner, 1, "chat.new", "{\"key\":\"k\",\"title\":\"Plans\"}"), 200);
     snprintf(chat, sizeof(chat), "%s", said(&b, "c"));
-    code = invite(&b, "--guest --group Plans");
+    code = invite(&b, "--guest --channel Plans");
     cr_assert_eq(join(&b, code, "Gus", KEY), 200);
     cr_assert_eq(join(&b, code, "Gus", KEY), 200);
     cr_expect_str_eq(said(&b, "c"), chat);

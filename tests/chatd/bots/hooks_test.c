@@ -203,7 +203,7 @@ static const char *path_of(json_t *hook)
 Test(hooks, a_webhook_url_allows_only_posting)
 {
     char path[256], body[256];
-    json_t *hook = parley("hook add Monitoring --chat", group);
+    json_t *hook = parley("webhook add Monitoring --chat", group);
     const char *user = text_of(hook, "user");
     snprintf(path, sizeof(path), "%s", path_of(hook));
     json_decref(event("join"));
@@ -269,7 +269,7 @@ Test(hooks, an_admin_of_a_group_makes_a_webhook)
 /* A 10 MB request is refused from its headers, before the body arrives. */
 Test(hooks, webhooks_have_size_and_rate_limits)
 {
-    json_t *hook = parley("hook add Monitoring --chat", group);
+    json_t *hook = parley("webhook add Monitoring --chat", group);
     char request[512];
     snprintf(request, sizeof(request),
              "POST %s HTTP/1.1\r\nHost: x\r\nContent-Length: 10000000\r\n\r\n{\"text\":\"",
@@ -334,7 +334,7 @@ Test(hooks, events_are_posted_in_order_and_retried_until_accepted)
     char args[256];
     allow_receiver();
     receiver_open(&receiver);
-    snprintf(args, sizeof(args), "hook add Archive --to http://127.0.0.1:%u/in --chat",
+    snprintf(args, sizeof(args), "webhook add Archive --to http://127.0.0.1:%u/in --chat",
              receiver.port);
     json_t *hook = parley(args, group);
     const char *key = text_of(hook, "secret");
@@ -378,7 +378,7 @@ Test(hooks, an_outgoing_webhook_ends_when_its_group_is_encrypted)
     char args[256];
     allow_receiver();
     receiver_open(&receiver);
-    snprintf(args, sizeof(args), "hook add Archive --to http://127.0.0.1:%u/in --chat",
+    snprintf(args, sizeof(args), "webhook add Archive --to http://127.0.0.1:%u/in --chat",
              receiver.port);
     json_t *hook = parley(args, group);
     say_in_group(1, "plain");
@@ -409,7 +409,7 @@ Test(hooks, front_ends_stop_cleanly_after_a_webhook_was_deleted_during_its_reque
     char args[256];
     allow_receiver();
     receiver_open(&receiver);
-    snprintf(args, sizeof(args), "hook add Archive --to http://127.0.0.1:%u/in --chat",
+    snprintf(args, sizeof(args), "webhook add Archive --to http://127.0.0.1:%u/in --chat",
              receiver.port);
     json_t *hook = parley(args, group);
     const char *bot = text_of(hook, "user");

@@ -262,7 +262,7 @@ Test(files, an_upload_cannot_continue_without_write_access)
     cr_expect_eq(patch(BOB, 2, id, 0, slice_str("a")), 403);
     cr_expect_eq(post(BOB, "file.put", "{\"id\":\"%s\"}", id), 403);
     set_bob_role(group, "member");
-    cr_assert_eq(cluster_parley(&cluster, &out, "user silence bob --hours 1"), 0, "%s", out);
+    cr_assert_eq(cluster_parley(&cluster, &out, "user mute bob --hours 1"), 0, "%s", out);
     free(out);
     cr_expect_eq(post(BOB, "file.put", "{\"id\":\"%s\"}", id), 423);
     cr_expect_eq(post(BOB, "file.new", "{\"c\":\"%s\",\"size\":3}", group), 423);

@@ -341,7 +341,7 @@ static void bots_and_invitations_are_refused(void)
     char text[128];
     PARLEY(0, "", "user role alice admin");
     make_group("'users':['bob']");
-    snprintf(text, sizeof(text), "--group %s", chat);
+    snprintf(text, sizeof(text), "--channel %s", chat);
     char *code = invite(&browser, text);
     EXPECT("ok", &alice, "hook.new", "'name':'Alerts'");
     json_t *hook = json_incref(last);
@@ -369,7 +369,7 @@ static void bots_and_invitations_are_refused(void)
     EXPECT("ENCRYPTED", &alice, "invite.new", NO_EXTRA_FIELDS);
     EXPECT("ENCRYPTED", &alice, "command", "'name':'deploy'");
     PARLEY(1, "end-to-end encrypted", "chat post %s hello", chat);
-    PARLEY(1, "end-to-end encrypted", "invite --group %s", chat);
+    PARLEY(1, "end-to-end encrypted", "invite --channel %s", chat);
     PARLEY(1, "end-to-end encrypted", "bot add Robot --chat %s", chat);
     long long known = roster();
     PARLEY(0, "", "bot remove Alerts");
@@ -635,7 +635,7 @@ static void restore(const char *folder)
     ws_close(&alice.ws);
     PARLEY(0, "", "backup revocations %s", folder);
     PARLEY(0, "", "dev --stop");
-    PARLEY(0, "", "dev --detach --fresh --restore %s --port %u --nodes 1 --fronts 1", folder,
+    PARLEY(0, "", "dev --detach --fresh --restore %s --port %u --nodes 1 --frontends 1", folder,
            cluster.port);
     connect_as(&alice, &cluster, "alice", "laptop", 1);
 }

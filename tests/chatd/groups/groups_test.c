@@ -258,7 +258,7 @@ Test(groups, an_administrator_replaces_a_deactivated_owner)
     expect_refused(&carol, "chat.owner", "\"user\":\"bob\"", 404, "NOCHAT");
     cr_expect_eq(change(&bob, "chat.owner", "\"user\":\"bob\""), seq, "twice is once");
     (void)change(&bob, "chat.kick", "\"users\":[\"alice\"]");
-    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what chat.owner"), 0, "%s", out);
+    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --action chat.owner"), 0, "%s", out);
     /* The output is a single JSON object, because the refused requests were not audited. */
     json_t *act = json_loads(out, 0, NULL);
     cr_expect_str_eq(json_string_value(json_object_get(act, "by")), "carol");

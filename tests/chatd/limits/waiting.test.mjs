@@ -75,7 +75,7 @@ async function stalledUpload(person, c) {
 test("a dropped device cannot use up its user's budget", LIMIT, async (t) => {
     const vera = cluster.user('vera');
     await vera.ask('me.device.drop', { dev: 'stolen' });
-    await secondFront(t, ['--limit-work', '1']);
+    await secondFront(t, ['--limit-cpu', '1']);
     for (let i = 0; i < 40; i++) {
         assert.equal(await onSecond(vera).status('me.get', {}, 'stolen'), 401);
     }
@@ -89,7 +89,7 @@ test('a webhook that waits for budget does not outlast its owner', LIMIT, async 
     const hook = await owner.ask('hook.new', { c, name: 'Alerts' });
     const post = (path) =>
         fetch(cluster.origin(2) + path, { method: 'POST', body: '{"text":"x"}' });
-    await secondFront(t, ['--limit-work', '1']);
+    await secondFront(t, ['--limit-cpu', '1']);
     await onSecond(owner).say(c, LONG_TEXT);
     const posted = post(hook.path);
     await reaches('chatd_throttled_total', 1);
@@ -124,7 +124,7 @@ async function throttledPasswordChange(t) {
             name: `Paula ${limit}`,
         });
         const thief = onSecond(await browser('login'));
-        await secondFront(t, ['--limit-work', limit]);
+        await secondFront(t, ['--limit-cpu', limit]);
         let answered = false;
         const changed = thief
             .status('me.password', { old: password, new: 'battery staple' })
@@ -155,7 +155,7 @@ test('a slash command that waits is refused once its user is silenced', LIMIT, a
     await cluster.parley('command', 'add', 'slow', ...flags);
     const asked = Array.from({ length: 64 }, () => sam.status('command', { c, name: 'slow' }));
     await reaches('chatd_throttled_total', 64 - 8); // A user runs 8 at a time.
-    await cluster.parley('user', 'silence', 'sam', '--hours', '1');
+    await cluster.parley('user', 'mute', 'sam', '--hours', '1');
     await until('silence', async () => (await sam.status('note', { c, k: 'typing' })) >= 400);
     server.close();
     assert.ok((await Promise.all(asked)).includes(423));
@@ -165,7 +165,7 @@ test('a slow outgoing webhook gets no message that was deleted meanwhile', LIMIT
     const server = await slowServer(t);
     const olga = cluster.user('olga');
     const c = await group(olga);
-    await cluster.parley('hook', 'add', 'Archive', '--chat', c, '--to', server.url);
+    await cluster.parley('webhook', 'add', 'Archive', '--chat', c, '--to', server.url);
     await olga.say(c, 'first');
     const first = await server.nth(1);
     await olga.say(c, 'second');
@@ -210,7 +210,7 @@ test('a front-end stops cleanly while an upload renews its lease', LIMIT, async 
 });
 
 test('a message that was evicted from memory still takes reactions', LIMIT, async (t) => {
-    await secondFront(t, [...LEAST_MEMORY, '--limit-work', '0']);
+    await secondFront(t, [...LEAST_MEMORY, '--limit-cpu', '0']);
     const rita = onSecond(cluster.user('rita'));
     const chats = [];
     while (chats.length < 90) chats.push(await group(rita));

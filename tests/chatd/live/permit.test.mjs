@@ -268,7 +268,7 @@ test('a webhook follows the rights of its owner until an admin adopts it', LIMIT
     const losses = {
         banned: (c, user) => boss.ask('chat.ban', { c, users: [user] }),
         demoted: (c, user) => boss.ask('chat.role', { c, users: [user], role: 'member' }),
-        silenced: (c, user) => cluster.parley('user', 'silence', user, '--hours', '1'),
+        silenced: (c, user) => cluster.parley('user', 'mute', user, '--hours', '1'),
         deactivated: (c, user) => cluster.parley('user', 'deactivate', user),
         erased: (c, user) => cluster.parley('user', 'erase', user),
     };
@@ -332,7 +332,7 @@ test('an outgoing webhook gets no edit of a message from before it joined', LIMI
     const c = await group(olga, []);
     const { s } = await olga.say(c, 'old');
     const to = `http://127.0.0.1:${server.address().port}/`;
-    await cluster.parley('hook', 'add', 'Archive', '--chat', c, '--to', to);
+    await cluster.parley('webhook', 'add', 'Archive', '--chat', c, '--to', to);
     await olga.say(c, 'secret', { k: 'edit', re: s });
     await olga.say(c, 'new');
     await until('two events', async () => events.length === 2);
@@ -406,7 +406,7 @@ test('someone who may no longer write is out of the call', LIMIT, async () => {
     }
     const pushes = sockets[0].record();
     await host.ask('chat.role', { c, users: ['reader'], role: 'reader' });
-    await cluster.parley('user', 'silence', 'muted', '--hours', '1');
+    await cluster.parley('user', 'mute', 'muted', '--hours', '1');
     const callers = () => pushes.findLast(({ call }) => call)?.call.in.map(({ u }) => u);
     await until('only the host is left', async () => `${callers()}` === 'host');
     for (const socket of sockets) socket.close();
@@ -468,7 +468,7 @@ test('a guest sees only their groups and the people in them', LIMIT, async () =>
     for (const person of [lead, other]) await person.ask('me.set', { name: person.id });
     const own = await group(lead, []);
     const open = await group(other, [], { join: 'open' });
-    const guest = await account('gil', '--guest', '--group', own);
+    const guest = await account('gil', '--guest', '--channel', own);
     const found = async (op, list) => (await guest.ask(op))[list].map(({ u, c }) => u ?? c).sort();
     assert.equal((await guest.ask('me.get')).rank, 'guest');
     assert.deepEqual(await found('user.find', 'users'), ['lead', guest.id]);

@@ -81,7 +81,7 @@ static const char *found_by(int who)
 static void set_shared(void)
 {
     cr_expect_str_eq(found_by(DAVE), "abcder");
-    parley("org people shared");
+    parley("org visibility shared");
     while (strcmp(found_by(DAVE), "d") != 0 || strcmp(found_by(CAROL), "c") != 0)
         ;
 }
@@ -113,7 +113,7 @@ Test(visibility, users_see_and_message_only_those_who_share_a_chat)
     char fields[128];
     snprintf(fields, sizeof(fields), SEND, "carol/dave", 1);
     cr_expect_eq(code_of(CAROL, "send", fields), 0, "they know each other from before");
-    parley("org people shared");
+    parley("org visibility shared");
     while (strcmp(found_by(DAVE), "cd") != 0)
         ;
     cr_expect_str_eq(found_by(ALICE), "abe");
@@ -145,7 +145,7 @@ Test(visibility, users_cannot_add_users_they_cannot_see)
     json_decref(chat);
 
     struct browser b = {.cluster = &cluster};
-    snprintf(fields, sizeof(fields), "--group %s", group);
+    snprintf(fields, sizeof(fields), "--channel %s", group);
     char *code = invite(&b, fields);
     cr_expect_eq(join(&b, code, "Zoe", ""), 200);
     cr_expect_str_eq(said(&b, "c"), group, "an invitation lets in whom nobody saw");
@@ -167,7 +167,7 @@ Test(visibility, a_former_member_has_a_profile_but_is_not_found)
     cr_expect_str_eq(found_by(ALICE), "ab");
     cr_expect(has_profile(ALICE, "erin"));
     cr_expect_not(has_profile(ERIN, "alice"));
-    parley("org people all");
+    parley("org visibility all");
     while (strcmp(found_by(ERIN), "abcder") != 0)
         ;
 }

@@ -54,13 +54,14 @@ Test(audit_log, operator_actions_can_be_filtered)
 {
     char *out = NULL;
     parley("user role mallory admin");
-    parley("user silence mallory --hours 2");
-    expect_audit("--what user",
+    parley("user mute mallory --hours 2");
+    expect_audit("--action user",
                  "- user.role mallory admin done\n- user.silence mallory for 2 hours done\n");
-    expect_audit("--who Mallory --what user.silence", "- user.silence mallory for 2 hours done\n");
-    expect_audit("--who zoe", "");
-    expect_audit("--what user.role", "- user.role mallory admin done\n");
-    expect_audit("--what use", "");
+    expect_audit("--user Mallory --action user.silence",
+                 "- user.silence mallory for 2 hours done\n");
+    expect_audit("--user zoe", "");
+    expect_audit("--action user.role", "- user.role mallory admin done\n");
+    expect_audit("--action use", "");
     expect_audit("--since 2099-01-01", "");
     cr_expect_eq(cluster_parley(&cluster, &out, "audit --since yesterday"), 2);
     free(out);
@@ -81,16 +82,16 @@ Test(audit_log, data_access_is_recorded)
     char *out = NULL;
     cr_assert_eq(ask("alice", "send", "{\"c\":\"d/alice/bob\",\"n\":1,\"k\":\"msg\",\"b\":{}}"),
                  200);
-    parley("keep d/alice/bob --days 3 --bytes 1000000");
-    parley("keep d/alice/bob --forever");
-    parley("keep d/alice/bob"); /* This only reads the policy, so it is not audited. */
+    parley("retention d/alice/bob --days 3 --bytes 1000000");
+    parley("retention d/alice/bob --forever");
+    parley("retention d/alice/bob"); /* This only reads the policy, so it is not audited. */
     cr_expect_eq(cluster_parley(&cluster, &out, "chat post c/2 hello"), 1);
     free(out);
     parley("chat tail d/alice/bob");
-    expect_audit("--who d/alice/bob",
+    expect_audit("--user d/alice/bob",
                  "- keep d/alice/bob 3 days 1000000 bytes done\n- keep d/alice/bob forever done\n"
                  "- chat.tail d/alice/bob - done\n");
-    expect_audit("--what chat.post", "- chat.post c/2 - refused\n");
+    expect_audit("--action chat.post", "- chat.post c/2 - refused\n");
 }
 
 /* Refused requests of non-administrators are not audited, so they cannot flood the log. */
@@ -106,11 +107,12 @@ Test(audit_log, administrator_actions_include_the_address)
     cr_expect_eq(ask("alice", "user.reset", "{\"user\":\"bob\"}"), 403);
     cr_expect_eq(ask("alice", "report.close", "{\"id\":7}"), 409);
     cr_expect_eq(ask("bob", "user.silence", "{\"user\":\"alice\",\"until\":0}"), 403);
-    expect_audit("--who alice --what user",
+    expect_audit("--user alice --action user",
                  "- user.role alice admin done\nalice user.silence bob no longer done\n"
                  "alice user.silence alice no longer refused\nalice user.reset bob - not found\n");
-    expect_audit("--what report", "alice report.close report 7 - refused\n");
-    expect_audit("--what invite.end", "alice invite.end 5feceb66ffc86f38d952786c6d696c79 - done\n");
+    expect_audit("--action report", "alice report.close report 7 - refused\n");
+    expect_audit("--action invite.end",
+                 "alice invite.end 5feceb66ffc86f38d952786c6d696c79 - done\n");
     cr_expect_eq(ask("alice", "audit", "{\"limit\":2}"), 200);
     json_t *audit_log = json_object_get(b.body, "acts"), *last = json_array_get(audit_log, 0);
     cr_expect_eq(json_array_size(audit_log), 2);
@@ -137,9 +139,9 @@ Test(audit_log, administrator_logins_are_recorded)
     const char *zoe = said(&b, "user");
     snprintf(expected, sizeof(expected),
              "%s login - by an invitation done\n%s login - by a password done\n", zoe, zoe);
-    expect_audit("--what login", expected);
+    expect_audit("--action login", expected);
     char *out = NULL;
-    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what login"), 0);
+    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --action login"), 0);
     cr_expect_not_null(strstr(out, "192.0.2.9"), "%s", out);
     free(out);
 }
@@ -155,7 +157,7 @@ Test(audit_log, events_are_printed_as_sentences)
     cr_assert_eq(join(&b, code, "Ben", ""), 200);
     cr_assert_eq(cluster_parley(&cluster, &out, "user role %s admin", said(&b, "user")), 0);
     free(out);
-    cr_assert_eq(cluster_parley(&cluster, &out, "user silence ben --hours 2"), 0);
+    cr_assert_eq(cluster_parley(&cluster, &out, "user mute ben --hours 2"), 0);
     free(out);
     cr_assert_eq(cluster_parley(&cluster, &out, "audit"), 0);
     for (char *line = strtok_r(out, "\n", &save); line; line = strtok_r(NULL, "\n", &save)) {
@@ -184,7 +186,7 @@ Test(audit_log, control_characters_are_escaped)
     cr_expect_not_null(strstr(out, "Zoë \\u001b[2J\\u202eeve (u"), "%s", out);
     cr_expect_null(strchr(out, '\x1b'));
     free(out);
-    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --what user.role"), 0);
+    cr_assert_eq(cluster_parley(&cluster, &out, "audit --json --action user.role"), 0);
     cr_expect_not_null(strstr(out, "\"on_name\":\"Zo\u00eb"), "%s", out);
     free(out);
     free(code);

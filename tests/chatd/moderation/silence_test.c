@@ -136,9 +136,9 @@ Test(silence, only_operators_can_silence_administrators)
     expect_err(&alice, 2, 403, "DENIED");
     parley(0, "user mute alice --hours 2", "alice is muted");
     await(&alice, 423);
-    parley(0, "user silence alice --hours 0 --json", "{\"user\":\"alice\",\"hours\":0}");
+    parley(0, "user mute alice --hours 0 --json", "{\"user\":\"alice\",\"hours\":0}");
     await(&alice, 0);
-    parley(2, "user silence alice", "--hours");
+    parley(2, "user mute alice", "--hours");
 }
 
 /* The node is paused, so the connection closes while the administrator's role is being read. */

@@ -206,7 +206,7 @@ static void age_login(void)
 
 static void mute(void)
 {
-    PARLEY("user silence zoe --hours 1");
+    PARLEY("user mute zoe --hours 1");
     await("MUTED", "chat.new");
 }
 

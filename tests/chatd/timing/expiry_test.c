@@ -120,7 +120,7 @@ Test(expiry, a_client_is_disconnected_after_75_silent_seconds)
 
 Test(expiry, a_silenced_user_can_write_again_without_reconnecting)
 {
-    cr_assert_eq(cluster_parley(&cluster, NULL, "user silence u/bob1 --hours 1"), 0);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user mute u/bob1 --hours 1"), 0);
     scene_connect(&bob, "bob#");
     cluster_set_clock_forward(HOUR - 2 * SECOND);
     submit(&bob, "send", MESSAGE ",'key':'before'");

@@ -211,7 +211,7 @@ Test(push_fanout, changes_apply_to_the_remaining_members)
     sent.len = 0;
     queue_full = true;
     announce(1, "secret");
-    cr_assert_eq(cluster_parley(&cluster, NULL, "org notices none"), 0);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "org notifications none"), 0);
     resume();
     expect_sent("\"ts\"", 1);
     expect_sent("secret", 0);

@@ -265,7 +265,7 @@ test('nobody learns of users whom they may not see', async () => {
     assert.equal(await reached(guest, c, ment('board')), undefined);
     assert.deepEqual(await reached(ann, c, ment('board')), ['bob', 'gus']);
     await assert.rejects(guest.ask('usergroup.members', { handle: 'board' }), { t: 'GONE' });
-    await cluster.parley('org', 'people', 'shared');
+    await cluster.parley('org', 'visibility', 'shared');
     await expect(() => reach(ann), [['board'], ['bob', 'gus'], [], [], 1]);
     const { users, others } = await ann.ask('usergroup.members', { handle: 'board' });
     assert.deepEqual([users, others], [['bob', 'gus'], 1]);

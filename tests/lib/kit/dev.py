@@ -13,7 +13,7 @@ HERE = ["--dir", str(DATA)]
 def dev(*more: object, nodes: int = 1, fronts: int = 1, partitions: int | None = 4, **how: Any) -> Result:
     """Run `parley dev --detach`. The caller checks the result."""
     sized = ["--partitions", partitions] if partitions else []
-    return resume_dev("--nodes", nodes, "--fronts", fronts, *sized, "--port", PORT, *more, **how)
+    return resume_dev("--nodes", nodes, "--frontends", fronts, *sized, "--port", PORT, *more, **how)
 
 
 def resume_dev(*more: object, **how: Any) -> Result:

@@ -32,7 +32,7 @@ export default {
         weight: 0,
         async run(t) {
             const { world } = t;
-            await t.do('parley org notices', { notices: t.random.pick(['name', 'none']) });
+            await t.do('parley org notifications', { notices: t.random.pick(['name', 'none']) });
             for (const name of [
                 'await a notification',
                 'await a digest',

@@ -136,10 +136,10 @@ export default {
         },
     },
 
-    'parley org notices': {
+    'parley org notifications': {
         weight: 0.3,
         async run(t, { notices = t.random.pick(['text', 'text', 'text', 'name', 'none']) }) {
-            await t.operator('org', 'notices', notices);
+            await t.operator('org', 'notifications', notices);
             t.world.notices = notices;
         },
     },

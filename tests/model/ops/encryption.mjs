@@ -48,7 +48,7 @@ async function change(t, { c, owner, members }, client) {
 
 async function useEncryptedGroup(t) {
     // Otherwise the owner could add nobody.
-    if (t.world.people !== 'all') await t.do('parley org people', { people: 'all' });
+    if (t.world.people !== 'all') await t.do('parley org visibility', { people: 'all' });
     const [owner, first, second] = [
         await withIdentity(t),
         await withIdentity(t),

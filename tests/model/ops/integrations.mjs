@@ -223,7 +223,7 @@ export default {
         },
     },
 
-    'parley hook add --to': {
+    'parley webhook add --to': {
         weight: 0.4,
         async run(t, { chat = t.choose.group() }) {
             if (chat.isGroupDm || !hasRoom(t, 'relay')) return;
@@ -232,7 +232,15 @@ export default {
                 entitled: () => Boolean(relay.user) && isInstalled(relay.user),
             };
             const url = t.deployment.receivers.relay(relay);
-            const text = await t.operator('hook', 'add', 'Relay', '--chat', chat.id, '--to', url);
+            const text = await t.operator(
+                'webhook',
+                'add',
+                'Relay',
+                '--chat',
+                chat.id,
+                '--to',
+                url,
+            );
             relay.user = await install(t, chat, JSON.parse(text).user, { relay });
             t.watchdog.register(relay);
         },

@@ -45,7 +45,7 @@ export default {
             if (chat && !chat.owner?.active) return null;
             const flags = [
                 ...(rank === 'member' ? [] : [`--${rank}`]),
-                ...(chat ? ['--group', chat.id] : []),
+                ...(chat ? ['--channel', chat.id] : []),
             ];
             const text = await t.operator(
                 'invite',

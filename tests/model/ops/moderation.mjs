@@ -149,13 +149,13 @@ export default {
         },
     },
 
-    'parley user silence': {
+    'parley user mute': {
         weight: 0.6,
         async run(
             t,
             { user = chooseSanctioned(t, (each) => each.silenced), silenced = !user.silenced },
         ) {
-            await t.operator('user', 'silence', user.id, '--hours', silenced ? '12' : '0');
+            await t.operator('user', 'mute', user.id, '--hours', silenced ? '12' : '0');
             user.silenced = silenced;
             silenceApplies(t, user);
         },

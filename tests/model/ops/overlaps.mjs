@@ -89,7 +89,7 @@ export default {
             const users = [];
             for (let i = 0; i < 3; i++) users.push(await addTokenUser(t, t.name('writer')));
             const [owner, leaver] = users;
-            if (t.world.people !== 'all') await t.do('parley org people', { people: 'all' });
+            if (t.world.people !== 'all') await t.do('parley org visibility', { people: 'all' });
             const given = { user: owner, users: users.slice(1), settings: {}, limit: Infinity };
             const chat = await t.do('chat.new', given);
             for (let round = 0; round < 2 * SENDS; round++) {

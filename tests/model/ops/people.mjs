@@ -37,7 +37,7 @@ export async function settingApplies(t) {
     await askBoth(t, stranger, 'me.set', { status: 'here' });
     t.barrier(async () => {
         for (const { value } of await askBoth(t, viewer, 'user.get', { user: 'stranger' })) {
-            expectEqual(value.ver > 0, t.world.people === 'all', 'org people has no effect');
+            expectEqual(value.ver > 0, t.world.people === 'all', 'org visibility has no effect');
         }
     });
 }
@@ -187,10 +187,10 @@ export default {
         },
     },
 
-    'parley org people': {
+    'parley org visibility': {
         weight: 0.7,
         async run(t, { people = t.world.people === 'all' ? 'shared' : 'all' }) {
-            await t.operator('org', 'people', people);
+            await t.operator('org', 'visibility', people);
             t.world.people = people;
             await settingApplies(t);
         },

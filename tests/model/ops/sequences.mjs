@@ -22,7 +22,7 @@ const DEMOTIONS = [
     (user, chat) => ['chat.role', { chat, users: [user], role: 'member' }],
     (user, chat) => ['chat.kick', { chat, users: [user] }],
     (user) => ['parley user role', { user, rank: 'member' }],
-    (user) => ['parley user silence', { user }],
+    (user) => ['parley user mute', { user }],
 ];
 
 export default {

@@ -46,7 +46,7 @@ function fatesOf(chat, owner, author) {
         announcer: [announcements, ['chat.role', { ...on, role: 'admin' }]],
         deactivated: [toggle],
         reactivated: [toggle, toggle],
-        unsilenced: [['parley user silence', { user: author, silenced: true }]],
+        unsilenced: [['parley user mute', { user: author, silenced: true }]],
         blocked: [['me.block', { user: owner, other: author }]],
     };
 }
@@ -93,7 +93,7 @@ export default {
         weight: 0,
         feature: 'timer.send',
         async run(t) {
-            if (t.world.people !== 'all') await t.do('parley org people', { people: 'all' });
+            if (t.world.people !== 'all') await t.do('parley org visibility', { people: 'all' });
             const owner = await addTokenUser(t, t.name('owner'));
             const all = [];
             for (const fate of Object.keys(fatesOf()))

@@ -118,7 +118,7 @@ test('who is in the group of administrators is one', async () => {
     provider.admins = [];
     assert.equal(await logInByHttp('boss'), 'member');
     provider.admins = ['boss'];
-    const told = await pages.cluster.parley('audit', '--json', '--who', u);
+    const told = await pages.cluster.parley('audit', '--json', '--user', u);
     const acts = told
         .trim()
         .split('\n')
@@ -198,7 +198,7 @@ test('who has an account links that of the company, unless it is another personâ
     assert.match(other.u, /^u[a-z2-7]{15}$/);
     assert.notEqual(other.u, own);
     await moritz.context().close();
-    const told = await pages.cluster.parley('audit', '--json', '--who', own);
+    const told = await pages.cluster.parley('audit', '--json', '--user', own);
     const acts = told
         .trim()
         .split('\n')

@@ -49,7 +49,7 @@ before(async () => {
     [shop, mirror] = await Promise.all([serveShop(), serveMirror()]);
     const origins = [shop, mirror].map(originOf);
     const plain = new URL(pages.cluster.url(1).replace('127.0.0.1', PLAIN_HOST)).origin;
-    const allowed = ['--frame', origins[0], '--origin', origins[1], '--origin', plain];
+    const allowed = ['--embed-origin', origins[0], '--origin', origins[1], '--origin', plain];
     relay = await startRelay(pages.cluster, ...allowed);
     await pages.cluster.killFront(2); // It does not know the relay.
 });

@@ -35,10 +35,10 @@ export class ColdHistory {
         let days = 0.000001;
         await until('history is cold', async () => {
             // A change of the rule starts a sweep.
-            await this.cluster.parley('org', 'keep', '--hot-days', (days += 1e-7).toFixed(7));
+            await this.cluster.parley('org', 'retention', '--hot-days', (days += 1e-7).toFixed(7));
             return isDone();
         });
-        await this.cluster.parley('org', 'keep', '--hot-days', '0');
+        await this.cluster.parley('org', 'retention', '--hot-days', '0');
     }
 
     /* The bucket accepts connections, and answers nothing. */

@@ -167,7 +167,7 @@ describe('who is away', { concurrency: true }, () => {
 test('an organisation may keep what is said from the screens of phones', LIMIT, async () => {
     const [kim, leo] = people(['kim', 'leo']);
     await kim.subscribe();
-    await cluster.parley('org', 'notices', 'none');
+    await cluster.parley('org', 'notifications', 'none');
     let notice = { text: '' };
     for (let i = 1; 'text' in notice; i++) {
         await leo.say('d/kim/leo', `Secret ${i}`); // Front-ends hear of the setting in a moment.

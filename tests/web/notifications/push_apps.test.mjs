@@ -306,7 +306,7 @@ test('Web Push is urgent, and reuses a token that names our origin', LIMIT, asyn
 test('an organisation may keep names and texts from the providers', LIMIT, async () => {
     const [mia, ned] = people('mia', 'ned');
     const [phone, tablet] = [await apns.register(mia), await fcm.register(mia, 'tablet')];
-    await cluster.parley('org', 'notices', 'none');
+    await cluster.parley('org', 'notifications', 'none');
     const [{ aps }, { data }] = await until('the setting counts', async () => {
         await ned.say('d/mia/ned', 'Secret');
         const both = [await apns.next(phone), await fcm.next(tablet)];

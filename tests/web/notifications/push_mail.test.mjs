@@ -29,7 +29,7 @@ let zoe;
 let yara;
 
 const startSender = (j = 2, after = 1) =>
-    cluster.startFront(j, [...server, '--mail-after', `${after}`]);
+    cluster.startFront(j, [...server, '--digest-after', `${after}`]);
 const direct = (a, b) => `d/${[a.id, b.id].sort().join('/')}`;
 const sent = () => cluster.metric('chatd_notices_sent_total{provider="mail"}', 'chatd-2');
 
@@ -265,7 +265,7 @@ test(
     'a mail that failed comes again with its id; it shows no more than notices',
     LIMIT,
     async () => {
-        await cluster.parley('org', 'notices', 'none');
+        await cluster.parley('org', 'notifications', 'none');
         await cluster.stopFront(2);
         await tell(yara, direct(anna, yara), 'Secret');
         refuse = (done) => {

@@ -265,7 +265,7 @@ test('pages that chatd allows show a chat, whoever is logged in there', async ()
     assert.match((await refused).text(), new RegExp(`frame = ${origin}$`));
 
     await cluster.killFront(2);
-    await cluster.startFront(2, ['--frame', origin]);
+    await cluster.startFront(2, ['--embed-origin', origin]);
     await page.goto(`${origin}/2`);
     const token = await tokenOf('alice');
     await page.evaluate((tok) => (document.querySelector('parley-chat').token = () => tok), token);
