@@ -151,7 +151,6 @@ if(NOT SANITIZE)
   add_subdirectory(admin/package obj/package)
 endif()
 
-option(YARDSTICK "Build rocksdb-age of tests/bench, which needs librocksdb-dev" OFF)
 if(NOT SANITIZE)
   add_subdirectory(tests/bench obj/bench)
 endif()

@@ -4,7 +4,7 @@
  * reads the accounts before the directory, so that a person who joins in between is not mistaken
  * for one who has left.
  * Thread: the task's. The plan is allocated in the task's memory.
- * Tests: ldap_test, tests/bench/ldap_sync. */
+ * Tests: ldap_test. */
 #ifndef CHATD_PROVISION_LDAP_SYNC_H_
 #define CHATD_PROVISION_LDAP_SYNC_H_
 

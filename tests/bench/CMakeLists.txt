@@ -1,9 +1,4 @@
-# tests/bench/: yardsticks that are no part of the product; see README.md here.
-if(YARDSTICK)
-  add_executable(rocksdb-age rocksdb_age.c)
-  target_link_libraries(rocksdb-age PRIVATE parley_log rocksdb)
-endif()
-
+# tests/bench/: benchmarks that are not part of the product; see README.md here.
 # Built by `table`. It needs librabbitmq-dev.
 add_executable(other-append EXCLUDE_FROM_ALL
   ${PROJECT_SOURCE_DIR}/admin/cli/cli.c
@@ -13,18 +8,15 @@ add_executable(other-append EXCLUDE_FROM_ALL
   other_append.c)
 target_link_libraries(other-append PRIVATE parley_raft rabbitmq)
 
-# Built by `tails`. `table` also uses turn-times.
+# Built by `tails`.
 add_executable(tail-load EXCLUDE_FROM_ALL
   tail_load.c)
 target_link_libraries(tail-load PRIVATE parley_raft)
+
+# Built by `table`.
 add_library(turn-times MODULE EXCLUDE_FROM_ALL
   turn_times.c)
 target_link_libraries(turn-times PRIVATE parley_flags)
-
-# For `throughput.py`.
-add_executable(feed-load EXCLUDE_FROM_ALL
-  feed_load.c)
-target_link_libraries(feed-load PRIVATE parley_raft)
 
 # Built by `storage`.
 add_executable(history-load EXCLUDE_FROM_ALL

@@ -1,13 +1,11 @@
 /* tests/bench/history_load.c -- the load generator of tests/bench/storage. It talks directly to the
  * log store.
  *
- *     history-load PORT fill MESSAGES CHATS
- *     history-load PORT read MESSAGES CHATS PAGES
+ *     history-load PORT MESSAGES CHATS
  *
- * `fill` writes the channels c/history1, c/history2 and so on. The size of channel k is
- * proportional to 1/k. The first 90% of each channel's messages are dated a year back, as if they
- * had been imported. `read` reads random pages of those channels. The same arguments always give
- * the same records. */
+ * It writes the channels c/history1, c/history2 and so on. The size of channel k is proportional
+ * to 1/k. The first 90% of each channel's messages are dated a year back, as if they had been
+ * imported. The same arguments always give the same records. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,15 +23,14 @@ enum {
     WORDS = 50000,    /* The size of the vocabulary. */
     REACTION_IN = 20, /* One in this many messages gets a reaction. */
     EDIT_IN = 50,     /* One in this many messages is edited. */
-    PAGE_RECORDS = 50,
     DEADLINE_MS = 120000,
 };
 static const uint64_t YEAR_MS = 365ULL * 24 * 3600 * 1000;
 
 static struct load {
     struct scheduler scheduler;
-    uint64_t messages, chats, pages;
-    uint64_t next;   /* Chats (for `fill`) or pages (for `read`) started so far. */
+    uint64_t messages, chats;
+    uint64_t next;   /* Chats started so far. */
     double harmonic; /* The sum of 1/k over all chats. */
     unsigned running;
 } load;
@@ -74,8 +71,6 @@ static uint64_t chat_messages(uint64_t chat)
 {
     return (uint64_t)ceil((double)load.messages / load.harmonic / (double)chat);
 }
-
-/* ---- filling ---- */
 
 /* Generate a message body. Most have a few words, and some have about 40. Common words are short,
  * as in a natural language. */
@@ -207,28 +202,16 @@ static void skip_feeds(struct task *task)
     }
 }
 
-/* ---- reading ---- */
-
-static void read_page(struct task *task, uint64_t random)
-{
-    uint64_t chat = draw_zipf(&random, load.chats), count = chat_messages(chat);
-    seq_t from = 1 + draw(&random) % (count > PAGE_RECORDS ? count - PAGE_RECORDS : 1);
-    struct store_query query = query_records(chat_name(task, chat), from, PAGE_RECORDS);
-    require(db_query(task, &query), "read a page");
-    CHECK(query.rows_count == PAGE_RECORDS || count < PAGE_RECORDS);
-}
-
 static void run(struct task *task, void *arg)
 {
     (void)arg;
     task->deadline_ms = DEADLINE_MS;
-    uint64_t end = load.pages > 0 ? load.pages : load.chats;
-    for (const struct task_block *mark = task_mark(task); load.next < end;) {
-        (load.pages > 0 ? read_page : fill_chat)(task, ++load.next);
+    for (const struct task_block *mark = task_mark(task); load.next < load.chats;) {
+        fill_chat(task, ++load.next);
         task_free_since(task, mark);
     }
     if (--load.running > 0) return;
-    if (load.pages == 0) skip_feeds(task);
+    skip_feeds(task);
     exit(0);
 }
 
@@ -236,11 +219,10 @@ int main(int argc, char **argv)
 {
     struct env_address node = {.host = "127.0.0.1"};
     struct env_uv *uv;
-    CHECK(argc >= 5 && argc == (strcmp(argv[2], "read") == 0 ? 6 : 5));
+    CHECK(argc == 4);
     node.port = (uint16_t)strtoul(argv[1], NULL, 10);
-    load.messages = strtoull(argv[3], NULL, 10);
-    load.chats = strtoull(argv[4], NULL, 10);
-    load.pages = argc == 6 ? strtoull(argv[5], NULL, 10) : 0;
+    load.messages = strtoull(argv[2], NULL, 10);
+    load.chats = strtoull(argv[3], NULL, 10);
     for (uint64_t chat = 1; chat <= load.chats; chat++)
         load.harmonic += 1.0 / (double)chat;
 
