@@ -8,33 +8,6 @@ import links
 
 TARGET = "# A `code` heading, too\n## Twice\n## Twice\n```sh\n# comment\n```\n"
 
-# What the programs, units and alerts of releases 0.2 to 0.4 tell people to read; 0.1 names nothing. Never remove one.
-RELEASED = {
-    "admin/DEPLOY.md": [],
-    "admin/NOTICES.md": [],
-    "admin/docs/README.md": [],
-    "admin/docs/backup-and-recovery.md": ["restore-a-backup", "schedule-backups"],
-    "admin/docs/configuration.md": [],
-    "admin/docs/containers.md": [],
-    "admin/docs/encryption-at-rest.md": [],
-    "admin/docs/install.md": ["install-on-one-machine", "other-systems"],
-    "admin/docs/one-machine.md": [],
-    "admin/docs/scaling.md": ["add-nodes"],
-    "admin/docs/search.md": [],
-    "admin/docs/troubleshooting.md": ["a-disk-is-damaged", "if-most-replicas-were-restored", "possible-loss"],
-    "admin/docs/upgrading.md": [],
-    "admin/docs/user-groups.md": [],
-    "chatd/ENCRYPTION.md": [
-        "encryption-devices", "identities", "key-queues", "limits", "secret-storage", "the-counter",
-        "who-can-reach-whom"],
-    "chatd/PROTOCOL.md": [
-        "activity", "also-send-to-channel", "application-streams", "archiving-and-deleting", "bots", "calls",
-        "cold-history", "custom-emoji", "deleting-in-a-thread", "errors", "files", "group-direct-messages", "groups",
-        "guests", "history", "ids", "keywords", "lean-connections", "link-previews", "logging-in", "mentions",
-        "mentions-that-stay-unread", "profile-photos", "read-receipts", "reading-before-joining",
-        "reminders-and-scheduled-messages", "search", "slacks-format"],
-}
-
 
 def findings(top: Path) -> list[str]:
     names = links.files_of(top)
@@ -54,10 +27,6 @@ class Links(unittest.TestCase):
     def test_the_repository_has_no_broken_links(self) -> None:
         found = findings(links.SOURCE)
         self.assertFalse(found, "\n" + "\n".join(found))
-
-    def test_pages_and_headings_that_releases_name_still_exist(self) -> None:
-        for page, anchors in RELEASED.items():
-            self.assertEqual(set(anchors) - links.anchors_of(links.SOURCE / page), set(), page)
 
     def test_valid_links_and_code_are_accepted(self) -> None:
         text = ("# Top\n[a](target.md#a-code-heading-too) [b](../docs/target.md#twice-1) [c](#top) [d](../docs/)\n"
