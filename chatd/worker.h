@@ -150,12 +150,13 @@ struct job {
     void (*end)(void *state);  /* The client is gone. */
 };
 enum { JOBS_MAX = 8 };
-/* What a front-end has the settings or version for. Front-ends send each other these numbers. */
+/* What a front-end has the settings for. Front-ends send each other these numbers. */
 enum job_skill {
     SKILL_APNS = 1,
     SKILL_FCM = 2,
     SKILL_MAIL = 4,
     SKILL_LDAP = 8,
+    /* Every front-end has these two, but version 0.5 still assigns timers by them. */
     SKILL_TIMERS = 16,
     SKILL_SERIES = 32
 };

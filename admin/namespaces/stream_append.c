@@ -112,7 +112,7 @@ static int commit_batch(struct appender *a)
     int err = a->batch.n++ == 0 ? open_stream(a) : 0;
     if (err != 0) return err == ERR_UNKNOWN ? ERR_NO_LEADER : err;
     struct db_txn *txn = db_txn(a->task, a->target.path);
-    txn->txn = app_append_txn(a->task->client, &a->batch);
+    txn->txn = app_append_txn(&a->batch);
     err = db_commit(txn);
     for (unsigned tries = 1; app_append_needs_retry(&txn->txn, &txn->outcome); tries++) {
         if (tries == CATALOG_TRIES) return ERR_BUSY;

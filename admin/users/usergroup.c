@@ -196,9 +196,9 @@ static int run_change(struct cli *cli, enum change change)
             output_note("parley: %.*s was not a member\n", (int)users[i].len,
                         (const char *)users[i].data);
     apply(task, &group, change, users, count);
-    if (group.users_count > user_group_members_max(task))
-        return cli_fail(EXIT_FAILED, "a user group can have at most %u members",
-                        user_group_members_max(task));
+    if (group.users_count > USER_GROUP_MEMBERS_MAX)
+        return cli_fail(EXIT_FAILED, "a user group can have at most %d members",
+                        USER_GROUP_MEMBERS_MAX);
     struct db_txn *txn = user_group_txn(task, &group);
     if (change == CREATE) user_groups_fence(txn, fence);
     return commit(cli, &group, txn, false);

@@ -10,7 +10,6 @@
 #include "chatd/live/key_logins.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 static int read_sessions(struct db_txn *txn, struct slice *rows)
 {
@@ -147,9 +146,9 @@ static int commit_session(struct rpc *rpc, struct db_txn *txn, struct slice secr
     int64_t now_ms = env_wall_ms(task->env);
     if (agent.len > AGENT_BYTES_MAX) agent.len = AGENT_BYTES_MAX;
     agent.len = utf8_valid_bytes(agent);
-    bool by_passkey = login->by_passkey && client_level(task->client) >= LEVEL_WORKPLACE;
     int64_t first_ms = login->since_ms != 0 ? login->since_ms : now_ms;
-    device_encode(&(struct device_value){now_ms, first_ms, login->via, agent, by_passkey}, value);
+    device_encode(&(struct device_value){now_ms, first_ms, login->via, agent, login->by_passkey},
+                  value);
     account_if_active(txn);
     db_set(txn, db_name(task, USER_BROWSER, hash), buf_bytes(value));
     db_drop(txn, slice_str(USER_TRIES));

@@ -10,8 +10,7 @@
 #include "log/base/codec.h"
 
 enum {
-    COSE_KEY_BYTES_MAX = 1024 + 3,      /* Enough for an 8192-bit RSA key. */
-    COSE_SHORT_KEY_BYTES_MAX = 256 + 3, /* A longer key requires LEVEL_LONG_PASSKEYS. */
+    COSE_KEY_BYTES_MAX = 1024 + 3, /* Enough for an 8192-bit RSA key. */
 };
 
 /* Parse the COSE key at the start of `cbor`, and append its stored form to `key`. Returns false if

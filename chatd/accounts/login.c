@@ -7,7 +7,6 @@
 #include "chatd/db/directory.h"
 #include "chatd/mail/mail.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum { NAME_MATCHES_MAX = 8 };
 
@@ -67,9 +66,8 @@ int login_resolve(struct task *task, struct slice typed, char out[LOGIN_STREAM_B
         if (err != ERR_NOT_FOUND) return err;
     }
     /* The login is new. Use the stream of the Unicode spelling, so that two users cannot
-     * concurrently reserve different spellings of one address. Below LEVEL_NORMALIZED, use the
-     * typed spelling instead. Parley 0.2 may still be running, and looks up only that spelling. */
-    CHECK(login_typed(all[client_level(task->client) >= LEVEL_NORMALIZED], out, stream));
+     * concurrently reserve different spellings of one address. */
+    CHECK(login_typed(slice_str(other.unicode), out, stream));
     return 0;
 }
 

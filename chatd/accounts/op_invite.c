@@ -9,7 +9,6 @@
 #include "chatd/db/roster.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum { DAY_MS = 24 * 3600 * 1000 };
 
@@ -25,8 +24,6 @@ static int check_invite_new(struct rpc *rpc)
     struct slice chat = arg_text(rpc->args, "c");
     if (chat.len > 0 && chat_parse(chat, NULL, NULL) != CHAT_GROUP)
         return rpc_bad_field(rpc, "c", "must be a group");
-    if (slice_is(arg_rank(rpc), RANK_GUEST) && client_level(rpc->task->client) < LEVEL_GUESTS)
-        return rpc_bad_field(rpc, "rank", "cannot be guest until the cluster upgrade is finalized");
     return 0;
 }
 

@@ -3,11 +3,9 @@
 #include "chatd/accounts/op_passkey.h"
 
 #include "chatd/accounts/browser_session.h"
-#include "chatd/accounts/cose.h"
 #include "chatd/accounts/second_factor.h"
 #include "chatd/accounts/text.h"
 #include "chatd/limits/quotas.h"
-#include "log/base/level.h"
 
 /* Read the user's passkeys. Returns ERR_NOT_FOUND if the user has no account. */
 static int read_passkeys(struct rpc *rpc, struct slice user, struct slice *rows)
@@ -55,11 +53,6 @@ static int parse_passkey(struct rpc *rpc, struct slice origin, struct new_passke
     if (why == NULL)
         why = passkey_parse_new(arg_text(rpc->args, "data"), origin, &passkey, task_buf(task));
     if (why != NULL) return rpc_fail(rpc, FAULT_FIELD, "%s", why);
-    if (passkey.key.len > COSE_SHORT_KEY_BYTES_MAX &&
-        client_level(task->client) < LEVEL_LONG_PASSKEYS)
-        return rpc_bad_field(rpc, "data",
-                             "has an RSA key of more than 2048 bits, which requires an operator to "
-                             "run `parley cluster upgrade`");
     struct buf *value = task_buf(task);
     passkey_encode(&passkey, value);
     added->key = passkey_key(passkey.id, task_alloc(task, PASSKEY_KEY_BYTES));

@@ -13,10 +13,8 @@
 #define CHATD_ACCOUNTS_QR_REQUEST_H_
 
 #include "chatd/db/db.h"
-#include "log/base/level.h"
 
 enum {
-    LEVEL_QR_LOGIN = LEVEL_OUTBOX,
     QR_STEP_MS = 2 * 60 * 1000, /* The request expires this long after it entered its state. */
     QR_CHECK_BYTES = 6,
 };

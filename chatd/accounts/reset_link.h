@@ -31,7 +31,7 @@ struct reset_link {
     struct slice user;
     struct slice by;    /* The administrator who created the link. Set only for RESET_ADMIN. */
     struct slice login; /* Optional: the stream of a login that the user must still have. */
-    bool factor;        /* The link also removes the second factor. Requires LEVEL_WORKPLACE. */
+    bool factor;        /* The link also removes the second factor. */
     struct slice code;  /* NUL-terminated. reset_link_create sets `code` and `until_ms`. */
     int64_t until_ms;
 };

@@ -13,7 +13,6 @@
 #include "chatd/limits/quotas.h"
 #include "chatd/live/key_logins.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 /* The logged-in user, as read at the start of the request. */
 struct caller {
@@ -201,14 +200,6 @@ static int route_codes(struct rpc *rpc)
     return commit_change(rpc, &caller, false);
 }
 
-static int require_level(struct rpc *rpc)
-{
-    if (client_level(rpc->task->client) >= LEVEL_WORKPLACE) return 0;
-    return rpc_fail(rpc, FAULT_OP,
-                    "two-factor authentication requires an operator to run `parley cluster "
-                    "upgrade`");
-}
-
 const struct op_row FACTOR_ROUTES[] = {
     {.name = "/v1/factor",
      .guards = GUARD_ALLOW_NO_FACTOR,
@@ -219,7 +210,6 @@ const struct op_row FACTOR_ROUTES[] = {
      .reauth = &REAUTH_FACTOR,
      .audit_as = "factor.enable",
      .run = route_enable,
-     .precheck = require_level,
      .fields = FIELDS(REQUIRED("secret", STRING, "from /v1/factor", .max = TOTP_INPUT_BYTES_MAX),
                       REQUIRED("otp", STRING, "the app's code", .max = TOTP_INPUT_BYTES_MAX),
                       OLD_PASSWORD_FIELD)},

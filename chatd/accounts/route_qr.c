@@ -36,7 +36,6 @@ static int route_new(struct rpc *rpc)
     struct slice secret = account_secret(task);
     struct item_view cut, row;
     struct device_value session;
-    if (client_level(task->client) < LEVEL_QR_LOGIN) return ERR_LEVEL;
     int err = db_get(task, rpc->user_stream, slice_str(USER_RESET_CUT), &cut);
     if (err == 0) err = db_get(task, rpc->user_stream, KEY(USER_BROWSER, rpc->browser), &row);
     if (err != 0) return err;

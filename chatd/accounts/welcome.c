@@ -3,7 +3,6 @@
 
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 /* The idempotency key for chat.new, so that a repeated request creates no second group. */
 #define GENERAL_KEY "general"
@@ -17,7 +16,7 @@ int welcome_is_new(struct task *task, const struct org_profile *org, bool *is_ne
 {
     struct slice named;
     *is_new = false;
-    if (org->name.len > 0 || client_level(task->client) < LEVEL_WORKPLACE) return 0;
+    if (org->name.len > 0) return 0;
     int err = db_list(task, slice_str(DIRECTORY_PEOPLE), slice_str(DIRECTORY_WORD), 1, &named);
     *is_new = err == 0 && named.len == 0;
     return err;
@@ -48,7 +47,7 @@ static int set_up(struct task *task, struct worker *worker, struct slice user, s
     struct org_profile org;
     struct item_view rank;
     char general[GROUP_BYTES];
-    if (name.len == 0 || client_level(task->client) < LEVEL_WORKPLACE) return 0;
+    if (name.len == 0) return 0;
     int err = org_profile_read(task, &org);
     if (err == 0) err = db_get(task, db_name(task, USER_STREAM, user), slice_str(USER_RANK), &rank);
     if (err != 0 || org.name.len > 0 || !slice_is(rank.value, RANK_ADMIN)) return err;

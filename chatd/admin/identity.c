@@ -15,7 +15,6 @@
 #include "chatd/live/permit.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 /* Check that `by` (an operator if empty) may change the user, and add the same checks to `txn`. The
  * user must not be erased, and only an operator may change an administrator. */
@@ -160,7 +159,6 @@ static int try_expire_devices(struct task *task, struct slice user, bool late)
 
 int identity_expire_devices(struct task *task, struct slice user, bool late)
 {
-    if (client_level(task->client) < LEVEL_ENCRYPTION) return 0;
     int err = RETRY_CONFLICTS(task, try_expire_devices(task, user, late));
     if (err == 0) return roster_fence(task, user);
     return err == ERR_NOT_FOUND ? 0 : err;

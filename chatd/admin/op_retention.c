@@ -7,7 +7,6 @@
 #include "chatd/admin/group_view.h"
 #include "chatd/db/group_dm.h"
 #include "chatd/rpc/rpc.h"
-#include "log/base/level.h"
 
 enum { COUNT_MS_MAX = 3000 };
 
@@ -87,8 +86,6 @@ static int op_retention_set(struct rpc *rpc)
     struct retention policy;
     int err = read_policy(rpc, &policy);
     if (err != 0) return err;
-    if (client_level(rpc->task->client) < LEVEL_TOLD)
-        return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
     if (chat.len == 0) return set_default(rpc, policy.days);
 
     err = rpc_audit_as(rpc, "keep", chat, retention_text(rpc->task, policy));

@@ -24,9 +24,6 @@ static int op_admin_set(struct rpc *rpc)
     const struct org_setting *setting = &ORG_SETTINGS[arg_choice(rpc->args, "setting")];
     const struct org_value *value = setting_value(setting, arg_text(rpc->args, "value"));
     if (value == NULL) return rpc_fail(rpc, FAULT_FIELD, "value must be %s", setting->expected);
-    if (!setting_available(rpc->task->client, setting, value))
-        return rpc_bad_field(rpc, "value",
-                             "is not available until the cluster upgrade is finalized");
     int err = rpc_audit_as(rpc, setting->action, slice_str(""), slice_str(value->name));
     return err != 0 ? err : setting_write(rpc->task, setting, value);
 }

@@ -79,7 +79,7 @@ const struct op_row USER_COUNT_OPS[] = {
      .flags = OP_ORG_ADMIN,
      .pool = POOL_SCAN,
      .does = "Counts the users that `admin.users` lists. In a large organization, add up the "
-             "results of all pages. For administrators of the organization, from cluster level 9.",
+             "results of all pages. For administrators of the organization.",
      .fields = FIELDS(OPTIONAL("from", USER, "the `next` that the previous page returned"),
                       OPTIONAL("limit", INT, "users to examine; default 5,000", .min = 1,
                                .max = ENTRIES_MAX, .absent = ENTRIES_MAX)),

@@ -9,7 +9,6 @@
 #include "chatd/db/lock.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum { SCAN_ENTRIES_MAX = 1000 }; /* The most entries to scan per page, even if few match. */
 
@@ -180,8 +179,6 @@ static int resign(struct rpc *rpc, const char *role)
 static int op_user_role(struct rpc *rpc)
 {
     const char *role = ROLES_BY_NAME[arg_choice(rpc->args, "rank")];
-    if (strcmp(role, RANK_GUEST) == 0 && client_level(rpc->task->client) < LEVEL_GUESTS)
-        return rpc_bad_field(rpc, "rank", "cannot be guest until the cluster upgrade is finalized");
     bool own = slice_equal(arg_text(rpc->args, "user"), rpc->user);
     /* Administrators may not give themselves the administrator role, because that could undo a
      * concurrent demotion by an operator. Giving it to another user who already has it is

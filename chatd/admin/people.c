@@ -330,7 +330,7 @@ int people_list(struct task *task, const struct people_query *wanted,
                            : 0;
     if (err != 0) return err;
     search.in_list = complete.version != 0;
-    directory_words(task->client, slice_str(wanted->words), &search.words);
+    words_normalized(slice_str(wanted->words), &search.words);
     err = search.in_list ? list_part(&search, directory_list_prefix(prefix, wanted->list))
                          : list_by_words(&search);
     if (!search.full) next[0] = '\0';

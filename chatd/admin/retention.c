@@ -5,7 +5,6 @@
 #include "chatd/db/conflicts.h"
 #include "chatd/db/partition_stream.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 static const char *const RULE_KEYS[RETENTION_KINDS] = {KEEP_RULE GROUP_STREAM,
                                                        KEEP_RULE DIRECT_STREAM};
@@ -60,8 +59,7 @@ static int try_copy(struct task *task, unsigned part, int64_t kind)
     struct item_view fence, rule;
     int err = db_get(task, txn->txn.stream, slice_str(RULE_FENCE), &fence);
     db_if_version(txn, slice_str(RULE_FENCE), fence.version);
-    if (client_level(task->client) >= LEVEL_OUTBOX)
-        db_set(txn, slice_str(RULE_FENCE), slice_str(VALUE_SET));
+    db_set(txn, slice_str(RULE_FENCE), slice_str(VALUE_SET));
     for (unsigned i = 0; i < RETENTION_KINDS && err == 0; i++) {
         if (kind != RETENTION_KINDS && kind != i) continue;
         err = db_get(task, rule_stream(task, 0), slice_str(RULE_KEYS[i]), &rule);

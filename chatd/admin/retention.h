@@ -20,7 +20,7 @@ static inline struct slice keep_value(struct task *task, uint64_t limit)
     return limit == 0 ? slice_str("") : task_format(task, "%" PRIu64, limit);
 }
 
-/* ---- organization defaults (require cluster level LEVEL_TOLD) ---- */
+/* ---- organization defaults ---- */
 
 /* Passing RETENTION_KINDS as a kind selects both kinds, except in retention_default. */
 enum retention_kind { RETENTION_GROUPS, RETENTION_DIRECT, RETENTION_KINDS };
@@ -40,7 +40,7 @@ MUST_CHECK int retention_set_default(struct task *task, enum retention_kind kind
 /* Describe a new default for the audit log. The result is a C string in the task's memory. */
 struct slice retention_default_text(struct task *task, enum retention_kind kind, uint64_t days);
 
-/* ---- per-stream policies (require cluster level LEVEL_TRIM) ---- */
+/* ---- per-stream policies ---- */
 
 /* A zeroed policy means that the stream follows the default. */
 struct retention {

@@ -2,7 +2,6 @@
 #include "chatd/admin/settings.h"
 
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 const struct org_setting ORG_SETTINGS[SETTINGS_COUNT] = {
     [SETTING_VISIBILITY] = {.key = ORG_PEOPLE,
@@ -29,7 +28,6 @@ const struct org_setting ORG_SETTINGS[SETTINGS_COUNT] = {
                "users can turn on end-to-end encryption in direct messages and private channels"},
               {ENCRYPTION_DEFAULT,
                "new direct messages and small private channels are end-to-end encrypted"}},
-         .level = LEVEL_ENCRYPTION,
          .initial = 1},
     [SETTING_NOTIFY_DEFAULT] =
         {.key = ORG_NOTIFY_RULE,
@@ -37,16 +35,14 @@ const struct org_setting ORG_SETTINGS[SETTINGS_COUNT] = {
          .expected = "all or mentions",
          .values = {{NOTIFY_ALL, "by default, users are notified of every message"},
                     {NOTIFY_MENTIONS,
-                     "by default, users are notified of direct messages, mentions and keywords"}},
-         .level = LEVEL_WORKPLACE},
+                     "by default, users are notified of direct messages, mentions and keywords"}}},
     [SETTING_SECOND_FACTOR] =
         {.key = ORG_FACTOR,
          .action = "org.factor",
          .expected = "optional, admins or everyone",
          .values = {{FACTOR_OPTIONAL, "a second factor is optional"},
                     {FACTOR_ADMINS, "administrators need an authenticator app or a passkey"},
-                    {FACTOR_EVERYONE, "everyone needs an authenticator app or a passkey"}},
-         .level = LEVEL_WORKPLACE},
+                    {FACTOR_EVERYONE, "everyone needs an authenticator app or a passkey"}}},
 };
 
 const struct org_value *setting_value(const struct org_setting *setting, struct slice name)
@@ -56,21 +52,14 @@ const struct org_value *setting_value(const struct org_setting *setting, struct 
     return NULL;
 }
 
-bool setting_available(const struct client *client, const struct org_setting *setting,
-                       const struct org_value *value)
-{
-    return value == setting->values || client_level(client) >= setting->level;
-}
-
 int setting_read(struct task *task, const struct org_setting *setting,
                  const struct org_value **value)
 {
     struct item_view item;
     int err = db_get(task, slice_str(ORG_STREAM), slice_str(setting->key), &item);
     if (err != 0) return err;
-    bool unlocked = client_level(task->client) >= setting->level;
     *value = setting_value(setting, item.value);
-    if (*value == NULL) *value = &setting->values[unlocked ? setting->initial : 0];
+    if (*value == NULL) *value = &setting->values[setting->initial];
     return 0;
 }
 

@@ -25,17 +25,12 @@ struct org_setting {
     const char *action;         /* The action name that the audit log records for a change. */
     const char *expected;       /* The allowed values, as text for error messages. */
     struct org_value values[4]; /* Terminated by an entry without a name. */
-    unsigned level;             /* Below this cluster level, only values[0] is allowed. */
-    /* The index of the default in `values`. It applies once the cluster has reached `level`. */
-    unsigned initial;
+    unsigned initial;           /* The index of the default in `values`. */
 };
 extern const struct org_setting ORG_SETTINGS[SETTINGS_COUNT];
 
 /* Look up a value by name. Returns NULL if the setting has no such value. */
 const struct org_value *setting_value(const struct org_setting *setting, struct slice name);
-/* Whether the cluster's level allows the value. */
-bool setting_available(const struct client *client, const struct org_setting *setting,
-                       const struct org_value *value);
 
 /* Read or write a setting. setting_read sets *value to an element of setting->values. */
 MUST_CHECK int setting_read(struct task *task, const struct org_setting *setting,

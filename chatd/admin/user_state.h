@@ -19,7 +19,7 @@ struct user_state {
 };
 
 /* Build the change that sets a role, or that activates or deactivates the user. `role` is
- * RANK_ADMIN, RANK_MEMBER or RANK_GUEST. RANK_GUEST requires LEVEL_GUESTS. */
+ * RANK_ADMIN, RANK_MEMBER or RANK_GUEST. */
 struct user_state user_state_role(struct task *task, const char *role);
 struct user_state user_state_active(struct task *task, bool active);
 

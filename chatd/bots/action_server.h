@@ -6,9 +6,6 @@
 #define CHATD_BOTS_ACTION_SERVER_H_
 
 #include "chatd/db/db.h"
-#include "log/base/level.h"
-
-enum { LEVEL_ACTIONS = LEVEL_OUTBOX };
 
 struct action_server {
     struct slice url;  /* Empty if the bot has no server. */

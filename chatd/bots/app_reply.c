@@ -115,10 +115,8 @@ struct reply app_reply_post(struct rpc *rpc, const struct app_reply *reply)
 {
     struct buf *fields = begin_send(rpc->task, reply, "msg");
     if (reply->thread != 0) out_key_uint(fields, "th", reply->thread);
-    if (reply->thread != 0 && reply->broadcast && client_level(rpc->task->client) >= LEVEL_FILTERS)
-        out_key_bool(fields, "broadcast", true);
+    if (reply->thread != 0 && reply->broadcast) out_key_bool(fields, "broadcast", true);
     out_key_raw(fields, "b", app_reply_body(rpc->task, reply));
-    slack_limit_mentions(reply->message, client_level(rpc->task->client));
     if (reply->mentions && json_array_size(reply->message->mentions) > 0)
         write_mentions(reply->message->mentions, fields);
     return finish_send(rpc, reply, fields);

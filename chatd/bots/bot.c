@@ -14,7 +14,6 @@
 #include "chatd/db/user_codec.h"
 #include "chatd/live/key_logins.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 /* Store the hash of a new secret, and set bot->token. */
 static void put_token(struct db_txn *txn, struct bot *bot, bool webhook)
@@ -160,7 +159,7 @@ const struct intent_kind BOT_SETUP_INTENT = {"bot-setup", abandon_setup, .grace_
 int bot_settle(struct task *task, const struct bot *bot, int err)
 {
     struct intent setup = setup_intent(task, bot);
-    if (err == 0 && client_level(task->client) >= LEVEL_OUTBOX) {
+    if (err == 0) {
         struct db_txn *txn = active_bot_txn(task, bot->id);
         txn->txn.producer = bot->id;
         txn->txn.n = 2;

@@ -25,17 +25,9 @@ enum {
     EXPIRY_MS = 60 * 1000,
 };
 
-static int check_level(struct rpc *rpc)
-{
-    if (client_level(rpc->task->client) >= LEVEL_ACTIONS) return 0;
-    return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
-}
-
 static int action_precheck(struct rpc *rpc)
 {
     struct fault fault = {0};
-    int err = check_level(rpc);
-    if (err != 0) return err;
     if (!rate_hook(rpc->worker, rpc->user, &fault)) return rpc_refuse(rpc, fault);
     if (budget_queued(rpc_session(rpc)->budget, POOL_OUTGOING) >= QUEUED_MAX) return ERR_BUSY;
     return rpc_enter_chat(rpc, arg_text(rpc->args, "c"));
@@ -245,7 +237,6 @@ const struct op_row ACTION_OPS[] = {
 
     {.name = "action.take",
      .run = op_action_take,
-     .precheck = check_level,
      .does =
          "Accepts a [click](PROTOCOL.md#buttons-and-menus) that the calling bot has received as "
          "a `note`.",

@@ -14,7 +14,6 @@
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 /* Add the bot to the group on the caller's behalf. *joined receives the join event's seq. */
 static int add_to_group(struct rpc *rpc, const struct bot *bot, seq_t *joined)
@@ -83,8 +82,6 @@ static int op_hook_new(struct rpc *rpc)
 
 /* ---- outgoing webhooks and slash commands ---- */
 
-/* Validate the URL, and require cluster level LEVEL_WORKPLACE. Below that level, an older front-end
- * might keep calling the URL after the bot's owner has lost their role. */
 static int check_server(struct rpc *rpc)
 {
     struct slice url = arg_text(rpc->args, "url"), rest = {0};
@@ -93,8 +90,7 @@ static int check_server(struct rpc *rpc)
         valid &= ((const uint8_t *)url.data)[i] > ' ';
     if (!valid || rest.len == 0)
         return rpc_bad_field(rpc, "url", "must be an http:// or https:// URL without spaces");
-    if (client_level(rpc->task->client) >= LEVEL_WORKPLACE) return 0;
-    return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
+    return 0;
 }
 
 /* An attribute of HOOKS_STREAM that is about to be stored. */

@@ -2,8 +2,7 @@
  * format or Slack's format.
  *
  * The signature lets the receiver verify who sent the request and when. The length of the signing
- * key selects the format. Keys for Slack's format are too long for Parley 0.2. That version
- * therefore skips such a webhook or command instead of calling it in the wrong format.
+ * key selects the format.
  * Thread: any; no state. */
 #ifndef CHATD_BOTS_SIGNATURE_H_
 #define CHATD_BOTS_SIGNATURE_H_
@@ -16,7 +15,7 @@ enum {
     /* In Slack's format, escaping can turn one byte of a message into six. */
     SLACK_REQUEST_BYTES_MAX = 8 * BODY_BYTES_MAX,
 };
-_Static_assert((int)SLACK_KEY_BYTES > (int)SECRET_KEY_BYTES, "version 0.2 must reject the key");
+_Static_assert((int)SLACK_KEY_BYTES > (int)SECRET_KEY_BYTES, "the length selects the format");
 
 struct signed_headers {
     /* The header lines for a struct outgoing_request. They point into this struct, so do not move

@@ -180,14 +180,6 @@ void slack_plain(struct slice text, bool markdown, struct slack_message *out)
     buf_free(&utf8);
 }
 
-void slack_limit_mentions(struct slack_message *message, unsigned level)
-{
-    struct slice handle;
-    for (size_t i = json_array_size(message->mentions); level < LEVEL_USER_GROUPS && i-- > 0;)
-        if (key_strip(json_slice(json_array_get(message->mentions, i)), MENTION_GROUP, &handle))
-            json_array_remove(message->mentions, i);
-}
-
 void slack_free(void *data)
 {
     struct slack_message *message = data;

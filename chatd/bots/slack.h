@@ -49,9 +49,6 @@ MUST_CHECK int slack_read_with(struct slice body, const struct slack_reader *rea
  * Slack's mrkdwn otherwise. The resulting message may be empty. */
 void slack_plain(struct slice text, bool markdown, struct slack_message *out);
 
-/* Remove user group mentions if the cluster level, `level`, is too low to support them. */
-void slack_limit_mentions(struct slack_message *message, unsigned level);
-
 void slack_free(void *message); /* Frees what a struct slack_message holds. */
 
 #endif /* CHATD_BOTS_SLACK_H_ */

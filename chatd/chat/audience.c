@@ -1,7 +1,7 @@
 /* chatd/chat/audience.c -- see audience.h. Calls the budget and the log client.
  *
  * A report is REPORT_TAG and the number of readers as a u32. A note starts with the length of a
- * user id, which is always smaller than that tag, so version 0.4 drops a report as invalid. */
+ * user id, which is always smaller than that tag. */
 #include "chatd/chat/audience.h"
 
 #include "chatd/chat/room.h"

@@ -4,9 +4,8 @@
  * They are stored in the attribute s/<chat> of the user's stream, so that all of the user's devices
  * get updates, and are deleted when the user leaves the chat (chatd/db/lists.h).
  * Thread: the worker's. Bounds: PINNED_CHATS_MAX pinned chats per user.
- * Format: u8 flags, varint until, varint ordinal, varint read, varint seq; optional u8 rule; from
- * LEVEL_WORKPLACE, optional varint section and varint unread_from. Readers ignore any further
- * bytes. */
+ * Format: u8 flags, varint until, varint ordinal, varint read, varint seq; optional u8 rule;
+ * optional varint section and varint unread_from. Readers ignore any further bytes. */
 #ifndef CHATD_CHAT_CHAT_PREFS_H_
 #define CHATD_CHAT_CHAT_PREFS_H_
 

@@ -8,7 +8,6 @@
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     REFS_MAX = 4096,
@@ -85,11 +84,10 @@ static struct store_query query_like(const struct store_query *like, enum store_
                                 .limit_bytes = limit_bytes};
 }
 
-struct store_query query_edit_seqs(struct client *client, const struct store_query *like,
-                                   struct slice messages)
+struct store_query query_edit_seqs(const struct store_query *like, struct slice messages)
 {
     struct store_query query = query_like(like, STORE_ABOUT, messages, REFS_BYTES);
-    query.latest_only = client_level(client) >= LEVEL_FILTERS;
+    query.latest_only = true;
     return query;
 }
 
@@ -174,8 +172,7 @@ static void query_done(struct client_query *request, int err)
     if (err == 0 && query->more && page->rows_count == 1) err = ERR_CORRUPT;
     if (err == 0 && query->more) {
         halve_page(page);
-        next = query_edit_seqs(filter->client, page,
-                               list_messages(filter->viewer, page, &filter->picks));
+        next = query_edit_seqs(page, list_messages(filter->viewer, page, &filter->picks));
     } else if (err == 0 && query->kind == STORE_ABOUT) {
         next = query_edits(query, &filter->picks, EDITS_BYTES);
     }
@@ -200,7 +197,7 @@ bool edit_filter_load(struct room *room, struct slice user, struct store_query *
         .client = client,
         .viewer = viewer,
         .page = page,
-        .request = {.query = query_edit_seqs(client, page, buf_bytes(&picks)), .done = query_done},
+        .request = {.query = query_edit_seqs(page, buf_bytes(&picks)), .done = query_done},
         .picks = picks,
         .done = done,
         .arg = arg};

@@ -28,8 +28,7 @@ void message_replace_body(struct record_view *message, const struct record_view 
 
 /* Reading the latest edits takes two queries. The first is for the sorted seqs in `messages`, and
  * has the stream and the checks of `like`. */
-struct store_query query_edit_seqs(struct client *client, const struct store_query *like,
-                                   struct slice messages);
+struct store_query query_edit_seqs(const struct store_query *like, struct slice messages);
 /* The second is made from the result of the first, and borrows `picks`, which it overwrites. If
  * `picks` is then empty, no message was edited. */
 struct store_query query_edits(const struct store_query *seqs, struct buf *picks,

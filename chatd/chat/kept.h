@@ -11,9 +11,8 @@
 #define CHATD_CHAT_KEPT_H_
 
 #include "chatd/db/chat_codec.h"
-#include "log/base/level.h"
 
-enum { LEVEL_KEPT = LEVEL_FANOUTS, KEPT_MAX = TAG_SEQS_MAX };
+enum { KEPT_MAX = TAG_SEQS_MAX };
 
 struct kept {
     seq_t joined; /* The member's join event. The other fields are reset if the member rejoins. */

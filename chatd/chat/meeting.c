@@ -10,7 +10,6 @@
 
 #include "chatd/chat/room.h"
 #include "chatd/proto/out.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 
 enum {
@@ -24,7 +23,6 @@ enum {
      * once. The jitter usually keeps them from all writing the eviction. */
     SWEEP_MS = 300,
     SWEEP_SPREAD_MS = 1000,
-    LEVEL_CALL_USERS = LEVEL_OUTBOX,
     /* The size limit of the list of users who have been in the call: enough for 31 of them. A
      * longer list is dropped. */
     USERS_BYTES_MAX = 2048,
@@ -185,8 +183,7 @@ static void begin_write(struct meeting_step *out, struct slice actor)
 static bool lists_users(const struct room *room)
 {
     bool untitled = room->about.title == NULL || room->about.title[0] == '\0';
-    return untitled && room->about.rules.members_add &&
-           client_level(room->rooms->client) >= LEVEL_CALL_USERS;
+    return untitled && room->about.rules.members_add;
 }
 
 static void end_write(struct meeting_step *out, const struct attendance *last, struct slice actor,

@@ -10,9 +10,9 @@
  * Thread: the worker's. Bounds: MEETING_MAX users, each with one device.
  * Format: the start event's seq and ordinal (TXN_SET_STAMP), then the start time in ms (varint).
  *         Each participant follows as a slice that contains {slice user, slice device, varint
- *         joined}. Later versions may add fields to that slice. In a group direct message, from
- *         LEVEL_CALL_USERS, an empty slice follows, and then a slice for each user who has been in
- *         the call. The end event lists them, so that the others can see that they missed it. */
+ *         joined}. Later versions may add fields to that slice. In a group direct message, an
+ *         empty slice follows, and then a slice for each user who has been in the call. The end
+ *         event lists them, so that the others can see that they missed it. */
 #ifndef CHATD_CHAT_MEETING_H_
 #define CHATD_CHAT_MEETING_H_
 

@@ -258,17 +258,14 @@ static seq_t thread_read_shown(const struct room *room, const struct room_member
     return thread_reads_of(&reads, thread);
 }
 
-static void kept_shown(const struct room *room, const struct room_member *member,
-                       struct slice viewer, struct kept *out)
+static void kept_shown(const struct room_member *member, struct slice viewer, struct kept *out)
 {
     struct slice stored = {member->positions, member->positions_bytes};
     kept_decode(hides_reads(member, viewer) ? slice_str("") : thread_reads_kept(stored),
                 member->value.joined, out);
     /* `from` is the earliest event that the member may have seen. Clear it if the chat had no
-     * messages before the member joined. Also clear it below LEVEL_KEPT, because members cannot yet
-     * report reading older history. */
-    if (member->value.joined_ordinal == 0 || client_level(room->rooms->client) < LEVEL_KEPT)
-        out->from = 0;
+     * messages before the member joined. */
+    if (member->value.joined_ordinal == 0) out->from = 0;
 }
 
 static void ranges_shown(const struct room *room, const struct room_member *member,
@@ -284,7 +281,7 @@ bool room_has_seen(const struct room *room, const struct room_member *member, st
 {
     struct kept kept;
     struct seen_ranges ranges;
-    kept_shown(room, member, viewer, &kept);
+    kept_shown(member, viewer, &kept);
     ranges_shown(room, member, viewer, &ranges);
     if (kept_has(&kept, seq)) return false;
     if (seen_ranges_find(&ranges, thread, seq) != NULL) return true;
@@ -297,7 +294,7 @@ void room_kept_write(const struct room *room, const struct room_member *member, 
 {
     struct kept kept;
     struct seen_ranges ranges;
-    kept_shown(room, member, viewer, &kept);
+    kept_shown(member, viewer, &kept);
     ranges_shown(room, member, viewer, &ranges);
     seen_ranges_write(&ranges, out);
     if (kept.from > member_first_visible(room, member)) out_key_uint(out, "from", kept.from);

@@ -13,8 +13,6 @@ enum {
     REACTION_BYTES_MAX = 64, /* The emoji for a family of four with skin tones takes 41 bytes. */
     ENCRYPTED_REACTION_BYTES_MAX = 96, /* REACTION_BYTES_MAX after AES key wrap and base64. */
     REACTIONS_EMOJIS_MAX = 20,         /* The most emojis reported per message. */
-    /* From this level on, a reaction has a reaction_tag, and `activity` lists reactions. */
-    LEVEL_REACTION_TAGS = 14,
 };
 
 /* Return true if an event adds a reaction or pin, and false if it removes one. `body` is the

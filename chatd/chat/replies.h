@@ -62,8 +62,7 @@ struct replies_query {
      * `read_ordinal` and `head`. */
     bool positions_known;
     seq_t floor;
-    /* Stop early if the chat has had no thread reply since the cluster was upgraded to
-     * LEVEL_THREAD_READS. */
+    /* Stop early if the chat has had no thread reply that counts (CHAT_REPLIES). */
     bool brief;
     bool wants_ranges;   /* Even with `brief`, load all of `reads`, which has the seen ranges. */
     bool positions_only; /* Load only `reads`, `read_ordinal` and `head`. */

@@ -16,7 +16,6 @@
 #include "chatd/chat/summary.h"
 #include "chatd/db/rows.h"
 #include "chatd/limits/load.h"
-#include "log/base/level.h"
 #include "raft/part/keep.h"
 
 enum {
@@ -426,7 +425,7 @@ static void load_done(struct client_query *request, int err)
         events_fit(room);
         from.seq = request->query.head.last;
     }
-    if (err != 0 || client_level(room->rooms->client) < LEVEL_ITEMS) room_load_members(room);
+    if (err != 0) room_load_members(room);
     if (room->loading.summary != NULL) {
         room->head = request->query.head;
         from.version = room->head.version;

@@ -11,7 +11,6 @@
 #define CHATD_CHAT_SEEN_RANGES_H_
 
 #include "chatd/db/chat_codec.h"
-#include "log/base/level.h"
 
 enum { SEEN_RANGES_MAX = 32 };
 

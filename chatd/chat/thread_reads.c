@@ -13,7 +13,6 @@
 #include "chatd/db/rows.h"
 #include "chatd/db/table.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 /* The retry limit for version conflicts. Each conflict means that another write succeeded. */
 enum { TRIES_MAX = 16 };
@@ -258,7 +257,7 @@ static bool positions_see(struct positions *positions, const struct seen_change 
         changed = positions_raise(positions, range.thread, range.to);
     } else if (range.thread != 0 || thread_reads_is_history(&reads, &range) ||
                range.before > later(change->read_ordinal, channel->read_ordinal)) {
-        if (change->stores_range) ranges_append(&ranges, range, &reads);
+        ranges_append(&ranges, range, &reads);
     } else {
         from = range.from; /* The range may include history. */
         changed = range.to > reads.channel;
@@ -400,9 +399,6 @@ static void value_read(struct client_query *query, int err)
     if (err != 0 || !changed) {
         writer_done(writer, err);
     } else if (writer->positions.count <= later(stored_count, THREAD_READS_MAX)) {
-        writer_store(writer);
-    } else if (client_level(writer->client) < LEVEL_SEEN_RANGES) {
-        positions_trim(&writer->positions, slice_str("")); /* Version 0.4 reads no more. */
         writer_store(writer);
     } else {
         *query = (struct client_query){.query = followed_query(&names, writer->user, writer->chat),

@@ -2,7 +2,7 @@
  *
  * A member's positions are stored in one attribute of the chat, p/<user>. Changes therefore reach
  * all of the member's devices in the same way as read receipts. Replies that predate
- * LEVEL_THREAD_READS have an extra rule: the member's read position in the main chat also covers
+ * CHAT_REPLIES have an extra rule: the member's read position in the main chat also covers
  * them. This keeps the upgrade from marking old threads as unread.
  *
  * Thread: the worker's. Bounds: positions for THREAD_READS_MAX threads that are read. Beyond that,
@@ -53,7 +53,6 @@ struct seen_change {
     struct thread_reads reads;
     uint64_t read_ordinal; /* The ordinal of reads.channel. */
     bool delivers;         /* If the main chat's read position advances, `recv` does too. */
-    bool stores_range;     /* If false, the change can only advance a position. */
 };
 
 /* The read positions that a worker is currently writing. There is at most one write per member and

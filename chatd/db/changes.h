@@ -3,10 +3,8 @@
 #define CHATD_DB_CHANGES_H_
 
 #include "chatd/db/db.h"
-#include "log/base/level.h"
 
-/* Build the query for latest_change. Below LEVEL_FILTERS, the query returns all changes to the
- * message instead of only the latest. The result still fits into one response. */
+/* Build the query for latest_change. */
 static inline struct store_query query_latest_changes(struct task *task, struct slice chat,
                                                       seq_t message)
 {
@@ -14,7 +12,7 @@ static inline struct store_query query_latest_changes(struct task *task, struct 
     struct buf *picks = task_buf(task);
     buf_u64(picks, message);
     query.picks = buf_bytes(picks);
-    query.latest_only = client_level(task->client) >= LEVEL_FILTERS;
+    query.latest_only = true;
     return query;
 }
 

@@ -60,8 +60,6 @@ int64_t db_expiry_ms(struct task *task)
     }
     const json_t *limit = json_object_get(json_object_get(status, "clock"), "expiry_ms");
     int64_t now_ms = env_wall_ms(task->env), limit_ms = json_integer_value(limit);
-    /* A node of version 0.3 reports no trusted time, so rely on the local clock. */
-    if (limit == NULL && status != NULL) limit_ms = now_ms;
     task_free_since(task, mark);
     return limit_ms == 0 || now_ms > limit_ms + SLACK_MS ? limit_ms : now_ms;
 }

@@ -32,13 +32,6 @@ bool custom_emoji_name_valid(struct slice name)
     return is_folded;
 }
 
-unsigned custom_emoji_level(struct slice name, size_t image_bytes)
-{
-    for (size_t i = 0; i < name.len; i++)
-        if (((const uint8_t *)name.data)[i] >= 0x80) return LEVEL_LARGE_EMOJI;
-    return image_bytes > PHOTO_BYTES_MAX ? LEVEL_LARGE_EMOJI : LEVEL_CUSTOM_EMOJI;
-}
-
 bool custom_emoji_name_reserved(struct slice name)
 {
     struct buf code = {0};

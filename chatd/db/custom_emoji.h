@@ -10,16 +10,12 @@
 
 #include "chatd/db/outbox/intent.h"
 #include "chatd/db/photo.h"
-#include "log/base/level.h"
 
 extern const struct intent_kind EMOJI_INTENT;
 
 #define CUSTOM_EMOJI_FORMATS "a PNG, JPEG, GIF or WebP image of at most 128 KiB"
 
 enum {
-    LEVEL_CUSTOM_EMOJI = LEVEL_FANOUTS,
-    /* Images of more than PHOTO_BYTES_MAX, and names that are not ASCII. */
-    LEVEL_LARGE_EMOJI = LEVEL_OUTBOX,
     CUSTOM_EMOJI_BYTES_MAX = 128 * 1024, /* Slack's limit. */
     CUSTOM_EMOJI_MAX = 500,              /* Limited because every client downloads all the emoji. */
     CUSTOM_EMOJI_NAME_BYTES_MAX = 60,    /* Short enough that :name: fits into a reaction. */
@@ -31,8 +27,6 @@ bool custom_emoji_name_valid(struct slice name);
 /* Return the name in lowercase and NFKC, with a NUL after it. Clients look up a shortcode in this
  * form (chatd/web/emoji/emoji.js). */
 struct slice custom_emoji_name_fold(struct task *task, struct slice name);
-/* Return the cluster level that an emoji requires. */
-unsigned custom_emoji_level(struct slice name, size_t image_bytes);
 /* Return whether a Unicode emoji already has this name, as in :smile:. The name must be valid. */
 bool custom_emoji_name_reserved(struct slice name);
 /* Return the image's media type, or NULL if it is not one of CUSTOM_EMOJI_FORMATS. */

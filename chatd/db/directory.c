@@ -14,7 +14,6 @@
 #include "chatd/proto/normalize.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/client/client.h"
 
@@ -118,14 +117,6 @@ struct slice directory_list_prefix(char out[DIRECTORY_KEY_BYTES], enum directory
 {
     return (struct slice){
         out, (size_t)snprintf(out, DIRECTORY_KEY_BYTES, DIRECTORY_LIST "%u ", (unsigned)list)};
-}
-
-void directory_words(const struct client *client, struct slice typed, struct words *out)
-{
-    if (client_level(client) >= LEVEL_NORMALIZED)
-        words_normalized(typed, out);
-    else
-        words_of(typed, out);
 }
 
 /* Try the basic words before the normalized words, because older versions indexed only the basic
@@ -385,7 +376,7 @@ static void txn_done(struct client_txn *txn, int err, const struct outcome *outc
 
 static bool has_lists(const struct update *update)
 {
-    return update->source == &PEOPLE && client_level(update->client) >= LEVEL_WORKPLACE;
+    return update->source == &PEOPLE;
 }
 
 static unsigned update_lists(const struct update *update)
@@ -406,8 +397,7 @@ static void update_write(struct update *update, struct entry old, uint64_t versi
     unsigned count = 0;
     struct slice title = slice_str(update->open ? update->title : "");
     struct words extra = {.count = 0};
-    if (client_level(update->client) >= LEVEL_NORMALIZED)
-        extra_words(update_subject(update), title, &extra);
+    extra_words(update_subject(update), title, &extra);
     struct entry entry = {update->open ? ENTRY_BASIC : ENTRY_UNLISTED, update->version,
                           buf_bytes(&extra.text), title, update_lists(update)};
     if (extra.count > 0) entry.form = ENTRY_NORMALIZED;
@@ -471,7 +461,6 @@ static void update_compare(struct update *update, const struct item_view *item)
     bool current = item->version != 0 && old.version >= update->version &&
                    (old.form != ENTRY_UNLISTED || !update->open);
     bool upgrade = old.version == update->version &&
-                   client_level(update->client) >= LEVEL_NORMALIZED &&
                    (directory_outdated(update_subject(update), item->value) ||
                     old.lists != update_lists(update));
     if (current && !upgrade)

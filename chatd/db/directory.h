@@ -19,18 +19,16 @@
  * lists all subjects. A deactivated user's w/ keys have an empty value. Only operators can find
  * deactivated users and users without a name.
  *
- * The indexed words are the basic words (chatd/proto/words.h). From LEVEL_NORMALIZED on, a title
- * also has a key for each normalized word (words_indexed) that differs. This needs a cluster level
- * because version 0.2 would leave such keys behind when a title changes or a user is erased. Such
- * an entry has form 2, and stores the normalized words as a slice before the title. Their keys can
- * therefore be removed even after the normalization rules change. If normalization changes a
- * title's basic words, a hash of the normalized title is indexed as an extra word. Looking up that
- * hash finds all spellings of the title.
+ * The indexed words are the basic words (chatd/proto/words.h). A title also has a key for each
+ * normalized word (words_indexed) that differs. Such an entry has form 2, and stores the normalized
+ * words as a slice before the title. Their keys can therefore be removed even after the
+ * normalization rules change. If normalization changes a title's basic words, a hash of the
+ * normalized title is indexed as an extra word. Looking up that hash finds all spellings of the
+ * title. Split what a user typed with words_normalized.
  *
- * The l/ keys exist from LEVEL_WORKPLACE on. <list> is an enum directory_list, and the upper four
- * bits of the entry's first byte record which lists the user is in. The attribute
- * DIRECTORY_LISTS_COMPLETE is written with the directory's first entry, or after an upgrade by
- * chatd/search/directory_backfill.h.
+ * In the l/ keys, <list> is an enum directory_list. The upper four bits of the entry's first byte
+ * record which lists the user is in. The attribute DIRECTORY_LISTS_COMPLETE is written with the
+ * directory's first entry, or after an upgrade by chatd/search/directory_backfill.h.
  *
  * Thread: the worker's. Bounds: the first WORDS_MAX words of a title are indexed. */
 #ifndef CHATD_DB_DIRECTORY_H_
@@ -61,8 +59,6 @@ _Static_assert((int)DIRECTORY_KEY_BYTES <= (int)KEY_BYTES_MAX, "it is the key of
  * directory_update adds them. */
 bool directory_outdated(struct slice subject, struct slice value);
 
-/* Split what a user typed into the words to look up. The caller frees *out with words_free. */
-void directory_words(const struct client *client, struct slice typed, struct words *out);
 /* Return whether `word` is the first word of `title` that starts with `part`. A title has a key for
  * each word, so searches use this to return each subject only once. */
 bool directory_first_word(struct slice title, struct slice part, struct slice word);

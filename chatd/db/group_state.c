@@ -10,7 +10,6 @@
 #include "chatd/proto/out.h"
 #include "chatd/slack/chars.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 
@@ -22,20 +21,16 @@ const char *group_kind(struct chat_rules rules, bool archived)
     return archived ? KIND_ARCHIVED : rules.admins_write ? KIND_QUIET : KIND_GROUP;
 }
 
-/* Setting CHAT_PREVIEW requires LEVEL_WORKPLACE, but dropping it does not. This process may have an
- * outdated cluster level, so another front-end may already have set the attribute. */
 void group_write_settings(struct db_txn *txn, const char *settings, bool archived)
 {
     struct chat_rules rules = chat_rules_of(settings);
-    bool preview = rules.preview && client_level(txn->task->client) >= LEVEL_WORKPLACE;
     db_set(txn, slice_str(CHAT_KIND), slice_str(group_kind(rules, archived)));
     db_set(txn, slice_str(CHAT_SETTINGS), slice_str(settings));
-    db_set_or_drop(txn, slice_str(CHAT_PREVIEW), slice_str(preview ? VALUE_SET : ""));
+    db_set_or_drop(txn, slice_str(CHAT_PREVIEW), slice_str(rules.preview ? VALUE_SET : ""));
 }
 
 void group_if_not_archived(struct db_txn *txn)
 {
-    if (client_level(txn->task->client) < LEVEL_DIFFERS) return;
     db_check(txn, (struct txn_check){.kind = TXN_IF_DIFFERS,
                                      .key = slice_str(CHAT_KIND),
                                      .value = slice_str(KIND_ARCHIVED)});

@@ -7,7 +7,7 @@
  * The first step of a deletion archives the group and sets CHAT_DELETED. From then on, nobody can
  * write in the group or join it. That step also appends an event. If the caller dies, the repair
  * job sees the event and finishes the deletion (chatd/outbox/job.h). The garbage collector
- * removes the files, as it does when messages expire. All of this needs LEVEL_WORKPLACE.
+ * removes the files, as it does when messages expire.
  * Thread: the task's. Errors: those of chatd/db/db.h. Tests: channels_test. */
 #ifndef CHATD_DB_GROUP_STATE_H_
 #define CHATD_DB_GROUP_STATE_H_
@@ -21,7 +21,7 @@ enum { TOPIC_BYTES_MAX = 1000 };
  * CHAT_PREVIEW. */
 void group_write_settings(struct db_txn *txn, const char *settings, bool archived);
 const char *group_kind(struct chat_rules rules, bool archived); /* The value of CHAT_KIND. */
-/* Make `txn` fail if the chat is archived. Does nothing below LEVEL_DIFFERS. */
+/* Make `txn` fail if the chat is archived. */
 void group_if_not_archived(struct db_txn *txn);
 /* Append a server-generated event on behalf of `by`. `body` is a JSON object, and is copied. */
 void group_append_event(struct db_txn *txn, enum event_kind kind, struct slice by,

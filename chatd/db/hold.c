@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 
@@ -155,7 +154,6 @@ int hold_preserve_name(struct task *task, struct slice chat, struct slice user)
     struct item_view name;
     int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_NAME), &name);
     if (err != 0 || name.value.len == 0) return err != 0 ? err : ERR_NOT_FOUND;
-    if (client_level(task->client) < LEVEL_LIFE_CYCLE) return ERR_LEVEL;
     return db_commit(copy_txn(task, chat, KEY(HELD_NAME, user), name.value));
 }
 

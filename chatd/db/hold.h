@@ -33,7 +33,7 @@ MUST_CHECK int hold_preserve_change(struct task *task, struct slice chat, seq_t 
 MUST_CHECK int hold_recover(struct task *task, struct slice chat, struct record_view *record);
 
 /* Save a copy of the user's name with the chat's hold. Call this before erasing the name. Returns
- * ERR_NOT_FOUND if the user has no name, and ERR_LEVEL below LEVEL_LIFE_CYCLE. */
+ * ERR_NOT_FOUND if the user has no name. */
 MUST_CHECK int hold_preserve_name(struct task *task, struct slice chat, struct slice user);
 /* Read that copy into the task's memory. Returns ERR_NOT_FOUND if there is none. */
 MUST_CHECK int hold_recover_name(struct task *task, struct slice chat, struct slice user,

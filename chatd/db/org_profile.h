@@ -1,11 +1,10 @@
-/* chatd/db/org_profile.h -- the organization's name, logo and default channels (LEVEL_WORKPLACE).
+/* chatd/db/org_profile.h -- the organization's name, logo and default channels.
  *
  * Thread: the task's. Results are in the task's memory. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_DB_ORG_PROFILE_H_
 #define CHATD_DB_ORG_PROFILE_H_
 
 #include "chatd/db/db.h"
-#include "log/base/level.h"
 
 enum {
     ORG_NAME_BYTES_MAX = 256,
@@ -15,7 +14,7 @@ enum {
 };
 
 /* The template from which clients make links to an outside meeting service. */
-enum { LEVEL_MEETING_LINK = LEVEL_OUTBOX, MEETING_LINK_BYTES_MAX = 256 };
+enum { MEETING_LINK_BYTES_MAX = 256 };
 
 #define MEETING_LINK_FORMAT \
     "an https URL with {room} after the host, such as https://meet.example.org/{room}"

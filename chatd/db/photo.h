@@ -1,4 +1,4 @@
-/* chatd/db/photo.h -- profile photos and the organization's logo (LEVEL_WORKPLACE).
+/* chatd/db/photo.h -- profile photos and the organization's logo.
  *
  * An `owner` is the name of a user's stream, or ORG_STREAM. Each owner has at most one photo. The
  * image has its own stream, and the profile holds only its URL path. This keeps the owner's stream

@@ -9,7 +9,6 @@
 
 #include "chatd/db/conflicts.h"
 #include "chatd/db/keys.h"
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
 
@@ -17,8 +16,7 @@ int encryption_allowed(struct task *task, bool *allowed)
 {
     struct item_view policy;
     int err = db_get(task, slice_str(ORG_STREAM), slice_str(ORG_ENCRYPTION), &policy);
-    *allowed = client_level(task->client) >= LEVEL_ENCRYPTION &&
-               !slice_equal(policy.value, slice_str(ENCRYPTION_OFF));
+    *allowed = !slice_equal(policy.value, slice_str(ENCRYPTION_OFF));
     return err;
 }
 

@@ -23,11 +23,11 @@
  * of every member. */
 enum { ENCRYPTED_MEMBERS_MAX = 256 };
 
-/* Whether the cluster's level and the organization's policy allow turning encryption on. */
+/* Whether the organization's policy allows turning encryption on. */
 MUST_CHECK int encryption_allowed(struct task *task, bool *allowed);
 /* Set the organization's encryption policy to off, unless a policy is already set. Call this before
- * upgrading a cluster to LEVEL_ENCRYPTION. Otherwise the upgrade would allow encryption, which is
- * the default without a policy. */
+ * upgrading data from before end-to-end encryption existed. Otherwise the upgrade would allow
+ * encryption, which is the default without a policy. */
 MUST_CHECK int encryption_turn_off(struct task *task);
 /* Record that a chat is about to be encrypted. Front-ends then keep the strict Content Security
  * Policy, even if encryption is turned off later. */

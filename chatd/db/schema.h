@@ -4,10 +4,10 @@
  * A stream holds records (an ordered log), attributes (keys with versioned values) and cursors
  * (positions in the log that only move forward). Each section below describes one kind of stream. A
  * name that ends in a slash is a prefix, and its comment shows the full name, such as m/<user>. A
- * stamped value begins with the seq and ordinal at which it was written (TXN_SET_STAMP). A LEVEL_
- * constant in parentheses is the cluster level that introduced the name. Unless a comment says
- * otherwise, a constant is the key of an attribute, and a time is in milliseconds since 1970. The
- * log store's own names are in raft/part/keep.h (retention) and raft/client/restored.h.
+ * stamped value begins with the seq and ordinal at which it was written (TXN_SET_STAMP). Unless a
+ * comment says otherwise, a constant is the key of an attribute, and a time is in milliseconds
+ * since 1970. The log store's own names are in raft/part/keep.h (retention) and
+ * raft/client/restored.h.
  *
  * Every name and number here is on disk: never change one. tests/tidy rejects string literals as
  * streams, keys or prefixes in other files. Each stream and key also needs a row in
@@ -59,7 +59,7 @@ static inline bool key_strip(struct slice key, const char *prefix, struct slice 
 /* A placeholder value. Use it when only an attribute's presence or version matters. */
 #define VALUE_SET "1"
 
-/* ---- The outbox (chatd/db/outbox/, LEVEL_OUTBOX) ---- */
+/* ---- The outbox (chatd/db/outbox/) ---- */
 
 /* todo/<kind>/<subject> is a pending intent, in the stream in which the change was decided. */
 #define INTENT_KEY "todo/"
@@ -81,9 +81,8 @@ enum { INTENT_RECORDED = 100 };
 #define KIND_DIRECT "direct"
 #define KIND_GROUP "group"
 #define KIND_QUIET "group, admins write" /* A group in which only owners and admins may write. */
-#define KIND_ARCHIVED "group, archived"  /* A read-only group (LEVEL_WORKPLACE). */
+#define KIND_ARCHIVED "group, archived"  /* A read-only group. */
 
-/* The next three attributes require LEVEL_WORKPLACE. */
 #define CHAT_TOPIC "topic" /* Text. */
 /* Present if users may read the group without joining it (chatd/db/preview.h). */
 #define CHAT_PREVIEW "preview"
@@ -124,13 +123,13 @@ enum { INTENT_RECORDED = 100 };
  * the scan. */
 #define CHAT_DESCRIPTION_START "s"
 /* Marks where thread replies begin. The stamp is the seq just before the chat's first reply.
- * Replies from before the upgrade to LEVEL_THREAD_READS do not count. */
+ * Replies that were stored before threads had their own read positions do not count. */
 #define CHAT_REPLIES "replies"
 #define CHAT_PINS "pins" /* A snapshot of the pinned messages (chatd/chat/pins.h). */
 /* p/<user> holds the user's thread read positions (chatd/chat/thread_reads.h). */
 #define CHAT_THREAD_READS "p/"
 /* q/<user> is present if the user has turned read receipts off. The value is the u64 read position
- * that other members still see (LEVEL_WORKPLACE). */
+ * that other members still see. */
 #define CHAT_PRIVATE_READ "q/"
 /* Marks an imported chat. The value is a u64 hash of the chat's key in the source archive, then
  * eight zero bytes. Version 0.2 stored a hash of the events in those bytes. */
@@ -155,7 +154,7 @@ enum { CHAT_IMPORT_KEYS_MAX = 8 }; /* The limit for scanning all CHAT_IMPORT key
 /* Record tags. In addition to these, a record is tagged with a user's id if it mentions that user,
  * or is a reply in a thread that the user follows. */
 #define MENTION_ALL "@all" /* A message that mentions everybody. */
-/* A message whose tags mention users that its payload does not list (LEVEL_HASHED_TAGS). */
+/* A message whose tags mention users that its payload does not list. */
 #define MENTION_BULK "@bulk"
 #define PIN_TAG "@pin"         /* A pin or an unpin. */
 #define REPLY_MENTION_TAG "@/" /* @/<hash of a user id> tags a reply that mentions the user. */
@@ -196,15 +195,15 @@ enum event_kind {
 #undef X
 };
 
-/* ---- Copies of events deleted during a legal hold (chatd/db/hold.h, LEVEL_HOLDS) ----
+/* ---- Copies of events deleted during a legal hold (chatd/db/hold.h) ----
  * Each record is the payload of one event, or a name. */
 
 #define HELD_STREAM "held/" /* held/<chat> */
 #define HELD_EVENT "e/"     /* e/<seq in the chat> holds the seq of the event's copy, as a stamp. */
-/* name/<user> is stamped with the seq of the copy of an erased user's name (LEVEL_LIFE_CYCLE). */
+/* name/<user> is stamped with the seq of the copy of an erased user's name. */
 #define HELD_NAME "name/"
 enum { HELD_PAYLOAD = 1 };
-/* The value of KEEP_HOLD if the chat was already encrypted (LEVEL_LIFE_CYCLE). If a restore loses
+/* The value of KEEP_HOLD if the chat was already encrypted. If a restore loses
  * the encryption, members can turn it on again despite the hold. */
 #define HOLD_OF_ENCRYPTED "encrypted"
 
@@ -240,7 +239,7 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_NAME "p/name"
 #define USER_AVATAR "p/avatar"
 #define USER_STATUS "p/status"
-#define USER_STATUS_UNTIL "p/status_until" /* Status expiry, in decimal (LEVEL_TIMERS). */
+#define USER_STATUS_UNTIL "p/status_until" /* Status expiry, in decimal. */
 #define USER_TIME_ZONE "p/tz"
 #define USER_JOB_TITLE "p/title"
 #define USER_PHOTO "p/photo" /* The URL path of the uploaded photo (chatd/db/photo.h). */
@@ -266,9 +265,9 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
  * sessions. It is raised when old revocations are pruned, so that their tokens stay invalid. */
 #define USER_FLOOR "a/floor"
 #define USER_OFF "a/off" /* Present if the account is deactivated. */
-/* Present if the user is a guest (LEVEL_GUESTS). A guest never has USER_RANK. */
+/* Present if the user is a guest. A guest never has USER_RANK. */
 #define USER_GUEST "a/guest"
-/* Present if the user has a second factor in USER_TOTP (LEVEL_WORKPLACE). */
+/* Present if the user has a second factor in USER_TOTP. */
 #define USER_FACTOR "a/factor"
 #define USER_SILENCE "a/silence" /* The time until which the user may not write, or 0. */
 
@@ -291,14 +290,14 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_PROVIDER LOGIN_OIDC   /* login/oidc/<hash> is a login at the identity provider. */
 /* The user has started to link the account to the identity provider (chatd/sso/oidc_link.h). */
 #define USER_LINKING "linking"
-/* The pending login by QR code (chatd/accounts/qr_request.h, LEVEL_QR_LOGIN). */
+/* The pending login by QR code (chatd/accounts/qr_request.h). */
 #define USER_QR_LOGIN "qr-login"
 
-/* An account that a company directory manages (chatd/provision/managed.h, LEVEL_MANAGED). */
+/* An account that a company directory manages (chatd/provision/managed.h). */
 /* The permanent id of the user's directory entry. Rewritten with every change. */
 #define USER_MANAGED "managed"
-/* A u64 hash of the profile last copied from the directory. From LEVEL_LIFE_CYCLE, the hashes of
- * the user's LOGIN_ALIAS streams follow. */
+/* A u64 hash of the profile last copied from the directory. The hashes of the user's LOGIN_ALIAS
+ * streams may follow. */
 #define USER_MANAGED_PROFILE "managed/profile"
 /* Set when the account changes, and dropped once the follow-up steps have finished. */
 #define USER_MANAGED_PENDING "managed/pending"
@@ -323,7 +322,7 @@ enum { OFF_LEFT_DIRECTORY = 1 };
 /* n/<chat> holds the chat's first unread message (chatd/notify/unread.h). */
 #define USER_UNREAD "n/"
 
-/* Preferences for all devices, as JSON (chatd/notify/op_prefs.c, LEVEL_WORKPLACE). */
+/* Preferences for all devices, as JSON (chatd/notify/op_prefs.c). */
 #define USER_PREFS "prefs/"
 #define USER_KEYWORDS "prefs/keywords" /* The words that notify like a mention. */
 #define USER_RECEIPTS "prefs/receipts" /* Holds `false` while read receipts are off. */
@@ -342,7 +341,7 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 
 #define FOLLOWED_STREAM "ut/" /* ut/<user> */
 
-/* ---- The messages that a user has saved (chatd/sync/op_saved.c, LEVEL_WORKPLACE) ---- */
+/* ---- The messages that a user has saved (chatd/sync/op_saved.c) ---- */
 
 #define SAVED_STREAM "us/" /* us/<user> */
 #define SAVED_MESSAGE "m/" /* m/<chat>/<seq> holds when the message was saved, and its thread. */
@@ -350,7 +349,7 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
  * limit. */
 #define SAVED_FENCE "fence"
 
-/* ---- A user's drafts (chatd/sync/op_drafts.c, LEVEL_DRAFTS) ---- */
+/* ---- A user's drafts (chatd/sync/op_drafts.c) ---- */
 
 #define DRAFTS_STREAM "drafts/" /* drafts/<user> */
 #define DRAFT_SLOT "d/"         /* d/<two-digit slot> holds a draft, as JSON. */
@@ -359,7 +358,7 @@ enum user_event { USER_BLOCKED = 1, USER_UNBLOCKED = 2 };
 /* An attribute of USER_STREAM that is rewritten after each change, to notify the user's devices. */
 #define USER_DRAFTS "drafts"
 
-/* ---- A user's reminders and scheduled messages (chatd/db/timers.h, LEVEL_TIMERS) ---- */
+/* ---- A user's reminders and scheduled messages (chatd/db/timers.h) ---- */
 
 #define TIMERS_STREAM "timers/" /* timers/<user> */
 #define TIMER_HEADER "h/"       /* h/<two-digit slot> holds a timer's id, state, time and chat. */
@@ -378,7 +377,7 @@ enum { TIMERS_CHANGED = 1 };
 /* The timer job writes this key only to read the nodes' clock from the commit time. */
 #define TIMER_INDEX_CLOCK "clock"
 
-/* ---- A user's encryption keys (LEVEL_ENCRYPTION; encodings in chatd/db/keys.h) ----
+/* ---- A user's encryption keys (encodings in chatd/db/keys.h) ----
  * A <slot> is two digits. Unless a comment says otherwise, it identifies a device. */
 
 #define KEYS_STREAM "e2ee/keys/" /* e2ee/keys/<user> */
@@ -445,8 +444,8 @@ enum { KEY_QUEUE_MESSAGES = 1 };
 #define LOGIN_EMAIL "login/email"
 #define LOGIN_USER "user"     /* The id of the user who has the login. */
 #define LOGIN_CLAIMED_AT "at" /* The u64 time at which the user took this login. */
-/* via/<user> is present if the user logs in with this name through the company directory
- * (LEVEL_LIFE_CYCLE). It counts only while USER_MANAGED_PROFILE lists the stream. */
+/* via/<user> is present if the user logs in with this name through the company directory.
+ * It counts only while USER_MANAGED_PROFILE lists the stream. */
 #define LOGIN_ALIAS "via/"
 
 /* ---- Invitations, passkey challenges and single sign-on sessions ---- */
@@ -488,7 +487,7 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define LOCK_ADMINS "admins" /* Held while an administrator is giving up the role. */
 #define LOCK_LDAP "ldap"     /* Held while the LDAP sync is changing accounts. */
 
-/* ---- A profile photo or the logo (LEVEL_WORKPLACE, chatd/db/photo.h) ---- */
+/* ---- A profile photo or the logo (chatd/db/photo.h) ---- */
 
 #define PHOTO_STREAM "photo/" /* photo/<hash of the owner's stream name> */
 #define PHOTO_PATH "a"        /* The photo's URL path, which contains a secret. */
@@ -530,7 +529,7 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define HOOKS_TARGET "o/"   /* o/<webhook> holds where to post events (struct relay_target). */
 #define HOOKS_PROGRESS "w/" /* w/<webhook> holds the lease and the last delivered event. */
 #define HOOKS_COMMAND "k/"  /* k/<chat>/<name> holds a slash command (struct slash_command). */
-#define HOOKS_APP "a/"      /* a/<bot> holds a Slack app's signing secret (LEVEL_SLACK_APPS). */
+#define HOOKS_APP "a/"      /* a/<bot> holds a Slack app's signing secret. */
 #define HOOKS_ACTIONS "i/"  /* i/<bot> holds where to post clicks (struct action_server). */
 
 /* Response URLs (chatd/bots/response_url.h), and recent clicks on buttons and menus. */
@@ -553,7 +552,7 @@ enum { OIDC_SESSION_LOGIN = 1 };
 #define WAITERS_STREAM "sys/push/mail"
 
 /* sys/push/retry/<partition> holds the partition's unfinished notifications
- * (chatd/notify/retries.h, LEVEL_SCALE). */
+ * (chatd/notify/retries.h). */
 #define PUSH_RETRY_STREAM "sys/push/retry/"
 /* Rewritten with every change to the stream. This key sorts before the PUSH_RETRY keys. */
 #define PUSH_RETRY_FENCE "fence"
@@ -579,28 +578,28 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE };
 /* The user whom `parley trace` is tracing: a u64 expiry time, then the user id as a slice. */
 #define ORG_TRACE "trace"
 
-/* The organization's profile (LEVEL_WORKPLACE, chatd/db/org_profile.h). Each field is text. */
+/* The organization's profile (chatd/db/org_profile.h). Each field is text. */
 #define ORG_PROFILE "p/"
 #define ORG_NAME "p/name"
 #define ORG_LOGO "p/logo"         /* The URL path of the logo (chatd/db/photo.h). */
 #define ORG_CHANNELS "p/channels" /* The groups that new members join, separated by spaces. */
 #define ORG_EMOJI "p/emoji"       /* A hash of the list of custom emoji, if there are any. */
 #define ORG_SAMPLE "p/sample"     /* When `parley dev --demo` added sample data, in decimal. */
-/* The template for meeting links (LEVEL_MEETING_LINK). */
+/* The template for meeting links. */
 #define ORG_MEETING_LINK "p/meeting"
 
-/* The notification rule of users who have not chosen one (LEVEL_WORKPLACE). */
+/* The notification rule of users who have not chosen one. */
 #define ORG_NOTIFY_RULE "notify"
 #define NOTIFY_ALL "all"           /* Every message (the default). */
 #define NOTIFY_MENTIONS "mentions" /* Only direct messages, mentions and keywords. */
-#define ORG_FACTOR "second_factor" /* Who needs a second factor (LEVEL_WORKPLACE). */
+#define ORG_FACTOR "second_factor" /* Who needs a second factor. */
 #define FACTOR_OPTIONAL "optional" /* Nobody (the default). */
 #define FACTOR_ADMINS "admins"     /* Only administrators. */
 #define FACTOR_EVERYONE "everyone" /* All users. */
 /* The decoded value of ORG_FACTOR. */
 enum factor_policy { FACTOR_FOR_NOBODY, FACTOR_FOR_ADMINS, FACTOR_FOR_EVERYONE };
 
-/* User groups (chatd/db/user_groups.h, LEVEL_USER_GROUPS). */
+/* User groups (chatd/db/user_groups.h). */
 #define USERGROUPS_STREAM "sys/usergroups"
 #define USERGROUP_KEY "g/" /* g/<normalized handle> is a struct user_group. */
 /* m/<hash of a group's key>/<digit> holds some of the members of a large group. */
@@ -609,11 +608,11 @@ enum factor_policy { FACTOR_FOR_NOBODY, FACTOR_FOR_ADMINS, FACTOR_FOR_EVERYONE }
  * limit. */
 #define USERGROUPS_FENCE "fence"
 
-/* Custom emoji (chatd/db/custom_emoji.h, LEVEL_CUSTOM_EMOJI). */
+/* Custom emoji (chatd/db/custom_emoji.h). */
 #define CUSTOM_EMOJI_STREAM "sys/emoji"
 #define CUSTOM_EMOJI_NAME "n/" /* n/<name> holds the hash of the emoji's image. */
 #define CUSTOM_EMOJI_PART "p/" /* p/<name>/<digit> holds a part of the image. */
-/* u/<digit> holds a part of the one unfinished upload (LEVEL_LARGE_EMOJI). */
+/* u/<digit> holds a part of the one unfinished upload. */
 #define CUSTOM_EMOJI_UPLOAD "u/"
 /* i/<name> holds the hash of an imported image. It is kept even after the emoji is removed. */
 #define CUSTOM_EMOJI_IMPORTED "i/"
@@ -635,7 +634,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 
 /* Maps the users of an imported archive to existing accounts. A key is the user id that `parley
  * import` derives, and its value is the matching account's id. The entry remains even if the
- * account is erased. From level 10 on, the stream also maps derived group ids to existing channels
+ * account is erased. The stream also maps derived group ids to existing channels
  * (admin/import/name_conflict.c). */
 #define IMPORT_STREAM "sys/import"
 
@@ -644,7 +643,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define INDEX_STREAM "sys/index"
 #define INDEX_KEY "key" /* The secret with which front-ends encrypt searches for each other. */
 
-/* ---- Namespaces and their streams (chatd/streams/, LEVEL_NAMESPACES) ----
+/* ---- Namespaces and their streams (chatd/streams/) ----
  * Numbers are in decimal. */
 
 #define NAMESPACES_STREAM "sys/namespaces"
@@ -707,7 +706,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 
 /* generation/<u64 folder id> holds a u64 counter that is incremented before that backup folder's
  * revocations are saved. If it ever decreases, the cluster was rolled back
- * (admin/backup/lineage.h). It is written only at cluster level LEVEL_HOLDS or higher. */
+ * (admin/backup/lineage.h). */
 #define BACKUPS_GENERATION "generation/"
 /* continuous/<repository id> holds a struct backup_progress (admin/cluster/backups/progress.h). */
 #define BACKUPS_CONTINUOUS "continuous/"
@@ -719,17 +718,16 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 /* a/<condition> marks a health problem that was announced to administrators. */
 #define HEALTH_ANNOUNCED "a/"
 #define HEALTH_BOT "bot" /* The id of the bot that posts alerts, as plain text. */
-/* What the cluster expects to exist (chatd/health/records.h, LEVEL_JOB_REPORTS). */
+/* What the cluster expects to exist (chatd/health/records.h). */
 #define RECORD_JOB "j/"
 #define RECORD_FRONT_END "f/"
 #define RECORD_BACKUP_FOLDER "repository/" /* A kind of record (chatd/health/records.h). */
 #define RECORD_BUCKET "x/"
 
-/* <name>#<letter> holds a part of an encrypted document (admin/config/vault.h, LEVEL_VAULT). */
+/* <name>#<letter> holds a part of an encrypted document (admin/config/vault.h). */
 #define VAULT_STREAM "sys/config"
 
-/* Each key is a partition's number, and holds how far chatd/db/life_cycle/purge.h has come there
- * (LEVEL_LIFE_CYCLE). */
+/* Each key is a partition's number, and holds its progress in chatd/db/life_cycle/purge.h. */
 #define PURGE_STREAM "sys/purge"
 
 /* Written by `parley cold sweep`. */

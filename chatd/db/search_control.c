@@ -19,7 +19,6 @@ int rebuild_request_read(struct task *task, struct rebuild_request *out)
 
 int rebuild_request_write(struct task *task, const struct rebuild_request *request)
 {
-    if (client_level(task->client) < LEVEL_SEARCH_CONTROL) return ERR_LEVEL;
     struct db_txn *txn = db_txn(task, slice_str(SEARCH_STREAM));
     db_if_version(txn, slice_str(SEARCH_REBUILD), request->version);
     db_set(

@@ -5,9 +5,6 @@
 #define CHATD_DB_SEARCH_CONTROL_H_
 
 #include "chatd/db/cluster.h"
-#include "log/base/level.h"
-
-enum { LEVEL_SEARCH_CONTROL = LEVEL_FANOUTS };
 
 /* The latest rebuild request. It is zeroed if there has never been one. */
 struct rebuild_request {

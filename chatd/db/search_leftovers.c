@@ -3,7 +3,6 @@
 
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
-#include "log/base/level.h"
 
 enum { ATTRIBUTES_MAX = 128 };
 
@@ -23,7 +22,7 @@ int leftovers_add(struct task *task, struct slice rows, const char *index, const
 {
     struct slice key = db_name(task, SEARCH_INDEXES, slice_str(index));
     unsigned count = 0;
-    if (task->scheduler->stopped || client_level(task->client) < LEVEL_JOB_REPORTS) return 0;
+    if (task->scheduler->stopped) return 0;
     for (struct item_view item; next_item(&rows, &item);)
         if (slice_equal(item.key, key) || ++count == ATTRIBUTES_MAX) return 0;
     struct buf *value = task_buf(task);

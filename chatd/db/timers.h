@@ -20,13 +20,10 @@
 
 #include "chatd/db/outbox/intent.h"
 #include "chatd/proto/recurrence.h"
-#include "log/base/level.h"
 
 extern const struct intent_kind TIMERS_INTENT;
 
 enum {
-    LEVEL_TIMERS = LEVEL_FANOUTS,
-    LEVEL_SERIES = LEVEL_OUTBOX,
     TIMERS_MAX = 100,
     SERIES_MAX = 50,   /* A series never frees its slot, so leave room for other timers. */
     TIMER_SHARDS = 16, /* The number of index streams; part of the storage format. */

@@ -17,7 +17,7 @@ struct device_value {
     int64_t first_ms;   /* When it was first seen. */
     struct slice token; /* The hash of its latest token (chatd/client/auth.h). */
     struct slice agent; /* The user agent, from the `ua` field of the device's last `hello`. */
-    bool by_passkey;    /* A browser session that began with a passkey (LEVEL_WORKPLACE). */
+    bool by_passkey;    /* A browser session that began with a passkey. */
 };
 void device_encode(const struct device_value *device, struct buf *out);
 /* Decode a device, ignoring unknown trailing fields. *out points into `value`. Returns 0 or

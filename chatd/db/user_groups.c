@@ -4,7 +4,6 @@
 #include "chatd/db/conflicts.h"
 #include "chatd/proto/normalize.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 
 enum {
@@ -15,12 +14,6 @@ enum {
 _Static_assert(PART_MEMBERS *(1 + ID_BYTES_MAX) <= VALUE_BYTES_MAX, "a part is one attribute");
 _Static_assert(USER_GROUP_MEMBERS_MAX % PART_MEMBERS == 0, "the parts hold all members");
 _Static_assert(PARTS_MAX <= 10, "a part's number is one digit");
-
-unsigned user_group_members_max(const struct task *task)
-{
-    return client_level(task->client) >= LEVEL_LARGE_GROUPS ? USER_GROUP_MEMBERS_MAX
-                                                            : USER_GROUP_INLINE_MAX;
-}
 
 static unsigned parts_needed(unsigned users_count)
 {
@@ -75,8 +68,7 @@ struct slice user_group_purged(struct task *task, const struct item_view *item)
     struct buf *value = task_buf(task);
     struct user_group group;
     buf_append(value, item->value);
-    if (client_level(task->client) >= LEVEL_LIFE_CYCLE && decode(task, item, &group) == 0 &&
-        group.edited == group.version)
+    if (decode(task, item, &group) == 0 && group.edited == group.version)
         buf_varint(value, group.edited);
     return buf_bytes(value);
 }
@@ -202,7 +194,7 @@ struct db_txn *user_group_delete_txn(struct task *task, const struct user_group 
     struct db_txn *txn = db_txn(task, slice_str(USERGROUPS_STREAM));
     db_drop(txn, group->key);
     /* Drop every possible part, because the group may have grown since it was read. */
-    for (unsigned i = 0; i < parts_needed(user_group_members_max(task)); i++)
+    for (unsigned i = 0; i < parts_needed(USER_GROUP_MEMBERS_MAX); i++)
         db_drop(txn, part_key(task, group, i));
     return txn;
 }

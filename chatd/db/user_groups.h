@@ -9,20 +9,16 @@
 #define CHATD_DB_USER_GROUPS_H_
 
 #include "chatd/db/db.h"
-#include "log/base/level.h"
 
 /* In a message's `ment` list, @group:<handle> mentions a user group. */
 #define MENTION_GROUP "@group:"
 
 enum {
-    LEVEL_USER_GROUPS = LEVEL_FANOUTS,
     USER_GROUPS_MAX = 200,
     /* A mention of a group costs a read and a tag for each member. */
     USER_GROUP_MEMBERS_MAX = 1000,
-    /* The most members that a group's own attribute holds, and the limit below LEVEL_LARGE_GROUPS.
-     */
+    /* The most members that a group's own attribute holds. */
     USER_GROUP_INLINE_MAX = 50,
-    LEVEL_LARGE_GROUPS = LEVEL_SEEN_RANGES,
     USER_GROUP_HANDLE_BYTES_MAX = 64,
     USER_GROUP_ABOUT_BYTES_MAX = 128,
     USER_GROUP_DN_BYTES_MAX = 512,
@@ -43,9 +39,6 @@ struct user_group {
     struct slice *users;
     unsigned parts_count; /* Private. How many further attributes held the members when read. */
 };
-
-/* Return how many members a group can have at the cluster's level. */
-unsigned user_group_members_max(const struct task *task);
 
 /* Return whether `handle` can be used in a mention. It must be short enough, and need no escaping
  * in JSON. */

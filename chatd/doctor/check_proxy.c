@@ -34,10 +34,6 @@ static void report_no_front_end(struct doctor *doctor, const struct probe *probe
         REPORT(doctor, error, "redirect", "This address redirects to another one.",
                "Set origin to the address that users end up at. If the proxy has its own login "
                "page, exempt /v1/ and /ws from it.");
-    else if (probe->status == 401 && strstr(probe->body, "\"code\"") != NULL)
-        REPORT(doctor, NULL, "old-front-end",
-               "The front-end runs 0.2 or older, so the forwarded headers were not checked.",
-               "Upgrade the front-end, and run this check again.", .warning = true);
     else if (probe->status == 400 && strstr(probe->body, "HTTPS") != NULL)
         REPORT(doctor, error, "tls-port", "The port requires TLS.", "Use https:// in origin.");
     else

@@ -23,7 +23,6 @@ struct erasure {
     uint64_t messages_count, reactions_count, files_count;
     uint64_t held_count;       /* Events that a legal hold preserves. */
     uint64_t held_names_count; /* Legal holds that preserve the user's name. */
-    uint64_t pins_left;        /* Pins that cannot be deleted at this cluster level. */
     /* Cold records that could not be checked, because their S3 object is lost. */
     uint64_t lost_count;
 

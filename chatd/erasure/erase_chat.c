@@ -11,7 +11,6 @@
 #include "chatd/erasure/erase.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "raft/part/keep.h"
 
 /* The most deletions per transaction. A replica takes a few milliseconds to apply that many. */
@@ -93,12 +92,6 @@ static int delete_events(struct erasure *erasure, struct slice chat, bool held)
         if (record.seq != next) first = record.seq;
         next = record.seq + 1;
         if (!needs_deletion(erasure, &record, first)) continue;
-        /* Skip pins below this cluster level, because older front-ends treat a message as deleted
-         * if its pin is erased. */
-        if (record.kind == EVENT_PIN && client_level(erasure->task->client) < LEVEL_DELETE_ANY) {
-            erasure->pins_left++;
-            continue;
-        }
         if (held) err = hold_preserve(erasure->task, chat, record.seq);
         if (err != 0) break;
         erasure->held_count += held;
@@ -138,7 +131,7 @@ static int preserve_name(struct erasure *erasure, struct slice chat)
     if (err != 0 || !needed) return err;
     err = hold_preserve_name(erasure->task, chat, erasure->user);
     erasure->held_names_count += err == 0;
-    return err == ERR_LEVEL || err == ERR_NOT_FOUND ? 0 : err;
+    return err == ERR_NOT_FOUND ? 0 : err;
 }
 
 int erase_events(struct erasure *erasure, struct slice chat)

@@ -4,7 +4,6 @@
 #include "chatd/db/conflicts.h"
 #include "chatd/files/cluster_record.h"
 #include "chatd/files/quota.h"
-#include "log/base/level.h"
 
 enum {
     /* The most records to erase per transaction. A replica erases this many in a few
@@ -94,10 +93,9 @@ static int drop_metadata(struct task *task, const struct file *file)
     int err;
     while ((err = drop_page(task, file, FILE_CHAT, false)) == 0)
         task_free_since(task, mark);
-    /* Use `forget` if the cluster supports it, so that the file's name is erased from disk
-     * promptly. An ordinary drop leaves the value on disk until a later compaction. */
-    if (err == ERR_NOT_FOUND)
-        err = drop_page(task, file, FILE_STATE, client_level(task->client) >= LEVEL_FORGET);
+    /* Use `forget`, so that the file's name is erased from disk promptly. An ordinary drop leaves
+     * the value on disk until a later compaction. */
+    if (err == ERR_NOT_FOUND) err = drop_page(task, file, FILE_STATE, true);
     /* Both errors mean that a concurrent removal finished first. */
     return err == ERR_NOT_FOUND || err == ERR_REJECTED ? 0 : err;
 }

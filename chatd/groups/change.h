@@ -16,10 +16,6 @@
 
 #include "chatd/rpc/rpc.h"
 
-/* The error text for a value that needs a finished upgrade, because older nodes would not enforce
- * it. */
-#define WHY_UPGRADE_PENDING "cannot have this value until the cluster upgrade is finalized"
-
 /* Request and response fields that most group operations share. */
 #define GROUP_FIELD REQUIRED("c", CHAT, "the group")
 #define USERS_FIELD(means) REQUIRED("users", USERS, means, .max = CHANGE_USERS_MAX)

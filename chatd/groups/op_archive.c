@@ -9,7 +9,6 @@
 #include "chatd/db/rank.h"
 #include "chatd/groups/change.h"
 #include "chatd/limits/quotas.h"
-#include "log/base/level.h"
 
 static int read_role(struct rpc *rpc, struct slice chat, enum role *role)
 {
@@ -43,8 +42,6 @@ static int authorize(struct rpc *rpc, struct group_state *state, enum role *role
 
 static int run_action(struct rpc *rpc, enum group_action action)
 {
-    if (client_level(rpc->task->client) < LEVEL_WORKPLACE)
-        return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
     bool audited = false;
     struct conflicts conflicts = conflicts_begin(rpc->task);
     for (int paused = 0; paused == 0; paused = conflicts_pause(&conflicts)) {

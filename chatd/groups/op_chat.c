@@ -8,7 +8,6 @@
 #include "chatd/live/visibility.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/scan.h"
-#include "log/base/level.h"
 
 enum {
     TITLE_BYTES_MAX = 256,
@@ -36,12 +35,10 @@ static const char *given_text(struct rpc *rpc, const char *field)
  * names of the other settings. */
 static int read_description(struct rpc *rpc, struct description *out)
 {
-    bool upgraded = client_level(rpc->task->client) >= LEVEL_WORKPLACE;
     *out = (struct description){.title = given_text(rpc, "title"),
                                 .topic = given_text(rpc, "topic"),
                                 .settings = given_text(rpc, "settings"),
                                 .unique = arg_flag(rpc->args, "unique")};
-    if (out->topic != NULL && !upgraded) return rpc_bad_field(rpc, "topic", WHY_UPGRADE_PENDING);
     if (out->settings == NULL) return 0;
     json_t *tree = json_loads(out->settings, 0, NULL);
     const json_t *history = json_object_get(tree, "history");
@@ -49,13 +46,6 @@ static int read_description(struct rpc *rpc, struct description *out)
     int err = 0;
     if (history != NULL && !json_is_text(history, "all") && !json_is_text(history, "joined"))
         err = rpc_bad_field(rpc, "settings.history", "must be one of: joined, all");
-    else if (json_is_text(json_object_get(tree, "send"), "admins") &&
-             client_level(rpc->task->client) < LEVEL_DIFFERS)
-        err = rpc_bad_field(rpc, "settings.send", WHY_UPGRADE_PENDING);
-    else if (json_is_text(json_object_get(tree, "add"), "members") && !upgraded)
-        err = rpc_bad_field(rpc, "settings.add", WHY_UPGRADE_PENDING);
-    else if (json_is_text(json_object_get(tree, "preview"), "open") && !upgraded)
-        err = rpc_bad_field(rpc, "settings.preview", WHY_UPGRADE_PENDING);
     json_decref(tree);
     return err;
 }

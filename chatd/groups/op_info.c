@@ -12,15 +12,6 @@ enum {
     MEMBERS_PAGE_DEFAULT = 200,
 };
 
-/* A client of version 0.3 applies the policy `default` to a new group direct message only if it is
- * told that it owns it. The reported role grants nothing. */
-static bool awaits_encryption(const struct rpc *rpc, const struct room *room)
-{
-    const char *policy = org_encryption(rpc->worker);
-    return room->about.rules.group_dm && room->head.last == 1 && room->about.title == NULL &&
-           policy != NULL && strcmp(policy, ENCRYPTION_DEFAULT) == 0;
-}
-
 static int op_chat_get(struct rpc *rpc)
 {
     char producer[PRODUCER_BYTES_MAX];
@@ -45,7 +36,6 @@ static int op_chat_get(struct rpc *rpc)
     const struct room_member *me = room_member_find(room, rpc->user);
     bool preview = rpc_previewing(rpc) && room->about.rules.preview && (me == NULL || !me->banned);
     if (role == ROLE_NONE && !preview) return ERR_NO_STREAM; /* Access ended after the read. */
-    if (awaits_encryption(rpc, room)) role = ROLE_OWNER;
 
     struct buf *out = rpc->reply;
     seq_t visible = preview ? 1 : room_first_visible(room, rpc->user);

@@ -4,7 +4,6 @@
 #include "chatd/groups/encrypted.h"
 #include "chatd/groups/group_txn.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 /* Set `affected` on the targets that are members, or on the non-members if `members` is false.
  * Returns whether any target is affected. */
@@ -24,7 +23,6 @@ enum {
     PROOF_BYTES_MAX = 200, /* A signature takes 86 bytes. */
     CHAIN_BYTES_MAX = 448, /* Small enough that the proof chains of a full group fit in one page. */
     CHAIN_LINKS_MAX = 4,
-    LEVEL_PROOF_CHAINS = LEVEL_FANOUTS,
 };
 
 struct addition {
@@ -40,7 +38,6 @@ struct addition {
 static int read_chain(struct rpc *rpc, struct slice *chain)
 {
     struct item_view own;
-    if (client_level(rpc->task->client) < LEVEL_PROOF_CHAINS) return 0;
     int err = db_get(rpc->task, arg_text(rpc->args, "c"), db_name(rpc->task, CHAT_PROOF, rpc->user),
                      &own);
     struct reader r = reader_of(own.value);
@@ -81,8 +78,7 @@ static bool member_may_add(struct rpc *rpc, const struct change *change, struct 
 {
     const struct session *session = rpc_session(rpc);
     bool allowed = room->about.rules.members_add && room_role(room, rpc->user) == ROLE_MEMBER &&
-                   !session->person->guest.is && !session->errand &&
-                   client_level(rpc->task->client) >= LEVEL_WORKPLACE;
+                   !session->person->guest.is && !session->errand;
     for (size_t i = 0; i < change->targets_count; i++)
         allowed &= !id_is_bot(change->targets[i].user);
     return allowed;
@@ -236,8 +232,6 @@ static int op_chat_role(struct rpc *rpc)
 {
     static const struct change_kind ROLE = {.check = check_role, .write = write_role};
     enum role role = role_of(slice_str(ROLE_CHOICES[arg_choice(rpc->args, "role")]));
-    if (role == ROLE_READER && client_level(rpc->task->client) < LEVEL_DIFFERS)
-        return rpc_bad_field(rpc, "role", WHY_UPGRADE_PENDING);
     return change_run_on_users(rpc, &ROLE, &role);
 }
 

@@ -220,7 +220,6 @@ const struct op_row KEYS_BACKUP_OPS[] = {
     {.name = "keys.backup",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_keys_backup,
-     .precheck = keys_precheck,
      .pool = POOL_KEYS,
      .does = "Adds encrypted room keys to the user's key backup. Of two keys for one session, the "
              "server keeps the one with the lower `first_message_index`.",
@@ -234,7 +233,6 @@ const struct op_row KEYS_BACKUP_OPS[] = {
     {.name = "keys.restore",
      .guards = GUARD_READ_ONLY,
      .run = op_keys_restore,
-     .precheck = keys_precheck,
      .flags = OP_LARGE,
      .does = "Returns room keys from the user's key backup: one session, one chat, or all.",
      .fields = FIELDS(

@@ -148,7 +148,6 @@ const struct op_row KEYS_CLAIM_OPS[] = {
     {.name = "keys.claim",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_keys_claim,
-     .precheck = keys_precheck,
      .flags = OP_LARGE,
      .pool = POOL_KEYS,
      .does = "Takes a one-time key of each given device, for up to 256 users. No one-time key is "

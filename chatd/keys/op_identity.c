@@ -11,10 +11,8 @@
 #include "chatd/keys/signatures.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
-    LEVEL_SECRET_PROOFS = LEVEL_HOLDS,
     SIGNATURE_CHARS = 86,
     SECRET_BYTES_MAX = 4096,
     /* A secret's name may contain a passkey id, which can be 1,364 bytes long. */
@@ -111,16 +109,11 @@ static unsigned find_slot(struct db_txn *txn, struct slice rows, struct slice na
 }
 
 /* Return whether changing a secret requires reauthentication. It does if the change is not signed
- * (the "proof" field), as with version 0.3 clients. Without a signature, any login could pose as a
- * device that has the private keys.
- *
- * If the cluster version is below LEVEL_SECRET_PROOFS, adding a new secret needs no
- * reauthentication. Such a cluster may still serve the 0.3 web client, which must be able to save
- * its first key. */
+ * (the "proof" field). Without a signature, any login could pose as a device that has the private
+ * keys. */
 static bool needs_reauth(struct rpc *rpc, struct slice stored)
 {
-    return !arg_given(rpc->args, "proof") && !slice_equal(stored, arg_text(rpc->args, "secret")) &&
-           (stored.len > 0 || client_level(rpc->task->client) >= LEVEL_SECRET_PROOFS);
+    return !arg_given(rpc->args, "proof") && !slice_equal(stored, arg_text(rpc->args, "secret"));
 }
 
 static int secret_needs_no_password(struct rpc *rpc, bool *exempt)
@@ -361,7 +354,6 @@ const struct op_row KEYS_IDENTITY_OPS[] = {
      .exempt = replaces_nothing,
      .audit_when = "a replacement",
      .run = op_keys_identity,
-     .precheck = keys_precheck,
      .does = "Sets the user's [encryption identity](ENCRYPTION.md#identities), together with its "
              "dehydrated device and secret storage. If the user had an identity, this removes all "
              "their other encryption devices, secret storage and the key backup. That needs "
@@ -397,7 +389,6 @@ const struct op_row KEYS_IDENTITY_OPS[] = {
      .reauth = &REAUTH_RECENT,
      .exempt = secret_needs_no_password,
      .run = op_keys_secret,
-     .precheck = keys_precheck,
      .does =
          "Sets or deletes an entry of secret storage: the user's private keys, encrypted with "
          "a recovery key or a passkey. A user can have 32 entries. Only an [unlocked "

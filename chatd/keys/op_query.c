@@ -94,7 +94,6 @@ const struct op_row KEYS_QUERY_OPS[] = {
     {.name = "keys.query",
      .guards = GUARD_READ_ONLY,
      .run = op_keys_query,
-     .precheck = keys_precheck,
      .flags = OP_LARGE | OP_COMPRESS,
      .pool = POOL_KEYS,
      .does = "Returns the encryption identities and devices of up to 256 users. It reflects every "

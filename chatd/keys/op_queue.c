@@ -290,7 +290,6 @@ const struct op_row KEYS_QUEUE_OPS[] = {
     {.name = "keys.send",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_keys_send,
-     .precheck = keys_precheck,
      .pool = POOL_KEYS,
      .does = "Appends to-device messages to the [key queues](ENCRYPTION.md#key-queues) of up to "
              "256 users, once for each user and `key`. It responds when all queues have them, "
@@ -315,7 +314,6 @@ const struct op_row KEYS_QUEUE_OPS[] = {
     {.name = "keys.receive",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_keys_receive,
-     .precheck = keys_precheck,
      .flags = OP_LARGE,
      .does = "Returns a page of the to-device messages for one of the user's encryption devices "
              "or dehydrated devices, in order. Reading deletes nothing. From then on, the "

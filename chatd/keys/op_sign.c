@@ -97,7 +97,6 @@ const struct op_row KEYS_SIGN_OPS[] = {
     {.name = "keys.sign",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_keys_sign,
-     .precheck = keys_precheck,
      .does = "Adds signatures to the user's own devices or master key, or to the master key of "
              "another user. Only this user sees the latter. The server does not verify signatures.",
      .fields = FIELDS(REQUIRED("signed", OBJECT,

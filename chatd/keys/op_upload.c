@@ -207,7 +207,6 @@ const struct op_row KEYS_UPLOAD_OPS[] = {
     {.name = "keys.upload",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_keys_upload,
-     .precheck = keys_precheck,
      .does = "Publishes the public keys of one of the user's [encryption "
              "devices](ENCRYPTION.md#encryption-devices), or adds one-time keys to it. With "
              "`device_data`, it "
@@ -235,7 +234,6 @@ const struct op_row KEYS_UPLOAD_OPS[] = {
     {.name = "keys.remove",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_keys_remove,
-     .precheck = keys_precheck,
      .does = "Removes an encryption device or a retired dehydrated device. After the response, no "
              "chat accepts a message under a room key that was shared with a removed encryption "
              "device. The device is logged out too, unless it shares its login with this "

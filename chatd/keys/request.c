@@ -3,18 +3,12 @@
 
 #include "chatd/proto/secret.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 
 enum {
     VERSION_BITS = 52,
     CLOCK_SKEW_MS = 30000,
 };
-
-int keys_precheck(struct rpc *rpc)
-{
-    return client_level(rpc->task->client) >= LEVEL_ENCRYPTION ? 0 : ERR_LEVEL;
-}
 
 bool keys_id_valid(struct slice id)
 {

@@ -13,10 +13,6 @@ enum {
     KEYS_REQUEST_KEY_BYTES_MAX = 128,  /* The idempotency key. */
 };
 
-/* The `precheck` callback of every `keys.*` operation. Returns ERR_LEVEL if the cluster level is
- * below LEVEL_ENCRYPTION. */
-MUST_CHECK int keys_precheck(struct rpc *rpc);
-
 /* Whether `id` is 1 to KEY_ID_BYTES_MAX printable ASCII characters, without spaces. */
 bool keys_id_valid(struct slice id);
 /* Read a text field. If present, it must pass keys_id_valid. */

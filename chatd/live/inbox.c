@@ -6,7 +6,6 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "log/env/timer_grid.h"
 
@@ -172,7 +171,7 @@ void inbox_from(struct session *session, struct slice iv)
 void inbox_cursor_write(const struct session *session, struct buf *out)
 {
     out_key(out, "iv");
-    position_write(&session->inbox.told, client_level(session->worker->client) >= LEVEL_SCALE, out);
+    position_write(&session->inbox.told, out);
 }
 
 void inbox_paged(struct session *session, struct position *position, bool last)

@@ -96,10 +96,8 @@ bool inbox_row_write(struct seat *seat, struct buf *out)
     out_key_uint(out, "threads", threads);
     unsigned replied = replies_count_unmentioned(&seat->threads.replies);
     if (replied > 0) out_key_uint(out, "replied", replied);
-    if (client_level(seat->session->worker->client) >= LEVEL_KEPT) {
-        pending_write(&seat->pending, mentions, threads, out);
-        pending_write_gaps(&seat->pending, &seat->threads.replies, &reads, out);
-    }
+    pending_write(&seat->pending, mentions, threads, out);
+    pending_write_gaps(&seat->pending, &seat->threads.replies, &reads, out);
     out_key_uint(out, "recv", me->recv);
     out_key_uint(out, "read", me->read);
     seen_ranges_write(&ranges, out);

@@ -9,7 +9,6 @@
 #include "chatd/db/roster.h"
 #include "chatd/live/session.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 #define DEVICE_EXPIRY_KIND "device-expiry"
 
@@ -81,7 +80,6 @@ static int try_sweep(struct task *task, const struct sweep *sweep)
 
 static int run_sweep(struct task *task, struct sweep sweep)
 {
-    if (client_level(task->client) < LEVEL_ENCRYPTION) return 0;
     int err = RETRY_CONFLICTS(task, try_sweep(task, &sweep));
     if (err == 0) return roster_fence(task, sweep.user);
     return err == ERR_NOT_FOUND ? 0 : err;

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 
 #include "chatd/worker.h"
-#include "log/base/level.h"
 
 enum { SEQ_BYTES = 16 }; /* The size of one result row. */
 
@@ -110,8 +109,7 @@ static void mentions_done(struct client_query *request, int err)
         buf_free(&request->query.rows);
         request->query.prefix = slice_str(MENTION_ALL);
         client_query(client, request);
-    } else if (seat != NULL && err == 0 && lookup->picks.seqs.len > 0 &&
-               client_level(client) >= LEVEL_LISTS) {
+    } else if (seat != NULL && err == 0 && lookup->picks.seqs.len > 0) {
         lookup->picks.each = record_picked;
         lookup->picks.done = query_done;
         picks_read(&lookup->picks, client, request->query.stream);
@@ -238,7 +236,6 @@ bool mentions_ready(struct seat *seat, seq_t read)
     }
     seat->mentions.read = read;
     if (!thread_counts_ready(seat, seat->mentions.replies)) return false;
-    return client_level(seat->session->worker->client) < LEVEL_KEPT ||
-           pending_ready(&seat->pending, seat->room, seat_member(seat), &seat->threads.replies,
+    return pending_ready(&seat->pending, seat->room, seat_member(seat), &seat->threads.replies,
                          &PENDING_CALLS);
 }

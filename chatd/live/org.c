@@ -4,7 +4,6 @@
 #include "chatd/live/session.h"
 #include "chatd/net/transport_csp.h"
 #include "chatd/worker.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 
 enum { RETRY_MS = 1000 };
@@ -60,26 +59,21 @@ const char *org_encryption(const struct worker *worker)
 {
     const struct org *org = &worker->org;
     if (!org->known) return "unknown";
-    if (client_level(worker->client) < LEVEL_ENCRYPTION) return NULL;
     return org->encryption != NULL ? org->encryption : ENCRYPTION_ALLOWED;
 }
 
 static void announce_encryption(struct worker *worker)
 {
     const char *policy = org_encryption(worker);
-    if (policy == NULL) policy = ENCRYPTION_OFF;
     if (worker->org.announced != NULL && strcmp(worker->org.announced, policy) == 0) return;
     worker->org.announced = policy;
     worker->org.announce(worker, "encryption", slice_str(policy));
 }
 
-/* Whether web clients may hold encryption keys. A stored encryption policy applies even if this
- * worker has not yet learned that the cluster was upgraded to LEVEL_ENCRYPTION. */
+/* Whether web clients may hold encryption keys. */
 static bool pages_may_hold_keys(const struct worker *worker)
 {
-    const struct org *org = &worker->org;
-    const char *policy = org->encryption != NULL ? org->encryption : org_encryption(worker);
-    return org->encrypted || (policy != NULL && strcmp(policy, ENCRYPTION_OFF) != 0);
+    return worker->org.encrypted || strcmp(org_encryption(worker), ENCRYPTION_OFF) != 0;
 }
 
 static void org_head(void *arg, const struct stream_head *head)

@@ -41,8 +41,7 @@ void org_open(struct worker *worker, org_announce *announce);
 void org_close(struct worker *worker); /* Call before client_destroy. */
 /* Whether all users can see each other. False until the settings have loaded. */
 bool org_open_to_all(const struct worker *worker);
-/* The encryption policy for `hello`, or NULL if the cluster does not support encryption. It is
- * "unknown" until it has been read. */
+/* The encryption policy for `hello`. It is "unknown" until it has been read. */
 const char *org_encryption(const struct worker *worker);
 /* Whether `parley trace` is following this user's requests (see request_log.h). */
 bool org_traces(const struct worker *worker, struct slice user);

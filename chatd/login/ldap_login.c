@@ -63,9 +63,6 @@ int ldap_log_in(struct rpc *rpc)
     const struct ldap_settings *settings = &rpc->worker->front->config->ldap;
     const struct ldap_person *person;
     struct managed_account account;
-    if (client_level(rpc->task->client) < LEVEL_MANAGED)
-        return rpc_fail(rpc, FAULT_LDAP,
-                        "LDAP requires an operator to run `parley cluster upgrade`");
     int err =
         ldap_check_person(rpc, ASK_BY_LOGIN, text_trim(arg_text(rpc->args, "login")), &person);
     if (err != 0) return err;

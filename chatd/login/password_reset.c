@@ -17,7 +17,6 @@
 #include "chatd/limits/rates.h"
 #include "chatd/mail/mail.h"
 #include "chatd/rpc/rpc.h"
-#include "log/base/level.h"
 
 /* ---- POST /v1/forgot ---- */
 
@@ -114,10 +113,10 @@ static void email_notice(struct rpc *rpc, struct slice user)
  * would let one administrator act as another. */
 static int op_user_reset(struct rpc *rpc)
 {
-    struct reset_link link = {
-        .kind = RESET_ADMIN, .user = arg_text(rpc->args, "user"), .by = rpc->user};
-    link.factor =
-        arg_flag(rpc->args, "factor") && client_level(rpc->task->client) >= LEVEL_WORKPLACE;
+    struct reset_link link = {.kind = RESET_ADMIN,
+                              .user = arg_text(rpc->args, "user"),
+                              .by = rpc->user,
+                              .factor = arg_flag(rpc->args, "factor")};
     int err = rpc_audit(rpc, link.user, slice_str(link.factor ? RESET_WITH_FACTOR : ""));
     if (err == 0) err = reset_link_create(rpc->task, &link);
     rpc_audit_end(rpc, err); /* Record the reason for a refusal. */

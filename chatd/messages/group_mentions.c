@@ -6,7 +6,6 @@
 #include "chatd/proto/json.h"
 #include "chatd/proto/normalize.h"
 #include "log/base/bytes.h"
-#include "log/stream/tags.h"
 
 #define GROUPS_FIELD "ment_groups"
 #define USERS_FIELD "ment_users"
@@ -128,18 +127,11 @@ unsigned group_reach_drop_inactive(struct task *task, struct group_reach *reach,
 static void add_mentions(struct task *task, struct group_reach *reach)
 {
     struct mentions *mentions = &reach->mentions;
-    bool unlimited = client_level(task->client) >= LEVEL_HASHED_TAGS;
     for (unsigned i = 0, checked = 0; i < reach->users_count; i++) {
-        bool fits = mentions->count < NAMED_MENTIONS_MAX;
-        if ((fits || unlimited) && i == checked)
-            checked = group_reach_drop_inactive(task, reach, REACH_MENTIONED, i);
+        if (i == checked) checked = group_reach_drop_inactive(task, reach, REACH_MENTIONED, i);
         if (reach->results[i] != REACH_MENTIONED) continue;
-        if (fits) mentions_add(mentions, reach->users[i]);
-        if (slice_in(reach->users[i], mentions->tags, mentions->count)) continue;
-        if (unlimited)
-            reach->bulk = true;
-        else
-            reach->results[i] = REACH_SKIPPED;
+        if (mentions->count < NAMED_MENTIONS_MAX) mentions_add(mentions, reach->users[i]);
+        if (!slice_in(reach->users[i], mentions->tags, mentions->count)) reach->bulk = true;
     }
 }
 
@@ -148,7 +140,6 @@ int group_reach_find(struct task *task, struct group_reach *reach, struct slice 
     struct stream_head head;
     struct room *room = NULL;
     bool guest;
-    if (client_level(task->client) < LEVEL_USER_GROUPS) return 0;
     int err = users_have(task, &reach->sender, 1, USER_GUEST, &guest);
     if (err == 0 && !guest) err = add_groups(task, reach, ment);
     if (err != 0 || reach->users_count == 0) return err;

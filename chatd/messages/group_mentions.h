@@ -29,9 +29,7 @@ struct group_reach {
     enum reach_result {
         REACH_MENTIONED,
         REACH_OUTSIDE, /* The user is not in the chat. */
-        /* The user cannot open the thread. Or, below LEVEL_HASHED_TAGS, the message has too many
-         * mentions. */
-        REACH_SKIPPED,
+        REACH_SKIPPED, /* The user cannot open the thread. */
         /* The user is deactivated. group_reach_find checks only users that it would mention. */
         REACH_INACTIVE,
     } *

@@ -9,7 +9,6 @@
 #include "chatd/messages/fold.h"
 #include "chatd/messages/seek.h"
 #include "chatd/messages/thread_summary.h"
-#include "log/base/level.h"
 
 enum {
     /* The most events to scan in each direction for one page. If the log store can filter out
@@ -149,11 +148,6 @@ static bool ends_at_cold(const struct page *page, bool down)
     return down && has_recent && !page->rpc->call->cold;
 }
 
-static bool has_filters(const struct page *page)
-{
-    return client_level(page->rpc->task->client) >= LEVEL_FILTERS;
-}
-
 /* Build the query for the next events. The first query scans about twice the page size, to allow
  * for reactions and replies, which are not listed. Later queries scan far more. */
 static struct store_query query_events(const struct page *page, bool down, unsigned goal,
@@ -172,7 +166,7 @@ static struct store_query query_events(const struct page *page, bool down, unsig
         query.kind = STORE_RECORDS_AT;
         query.from = (uint64_t)page->at_ms;
         query.prefix.len = 0;
-    } else if (has_filters(page)) {
+    } else {
         query.skip_listed = page->request->replies ? 0 : page->first;
         /* The filter lets deleted replies through, so request extra rows, twice as many on each
          * read. */
@@ -188,7 +182,7 @@ static int scan_events(struct page *page, bool down, unsigned goal)
 {
     unsigned reads_max = down && page->request->around != 0 ? READS_MAX / 2 : READS_MAX;
     for (unsigned scanned = 0; page->reads < reads_max;) {
-        if (scanned >= EVENTS_SCANNED_MAX && (!has_filters(page) || page->rpc->call->cold)) break;
+        if (scanned >= EVENTS_SCANNED_MAX && page->rpc->call->cold) break;
         struct store_query query = query_events(page, down, goal, scanned);
         if (scanned > 0)
             budget_charge(budgets_payer(&page->rpc->worker->budgets),
@@ -359,7 +353,7 @@ static int read_changes(struct page *page)
 {
     struct store_query query = {.kind = STORE_ABOUT,
                                 .to = page->fold.head,
-                                .latest_only = has_filters(page),
+                                .latest_only = true,
                                 .limit_count = REFS_MAX,
                                 .limit_bytes = REFS_BYTES};
     int err = read_picks(page, &query, fold_seqs);

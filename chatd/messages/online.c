@@ -5,7 +5,6 @@
 #include "chatd/messages/online.h"
 
 #include "log/base/bytes.h"
-#include "log/stream/tags.h"
 
 enum {
     BATCH_MEMBERS = 512, /* The most subscriptions that are open at a time. */
@@ -138,13 +137,11 @@ int mention_online(struct task *task, struct send *send, struct fault *fault)
         *fault = fault_from_err(ERR_NO_LEADER);
         return -1;
     }
-    bulk->flagged = client_level(task->client) >= LEVEL_HASHED_TAGS;
-    bool fits = bulk->flagged
-                    ? bulk_mentions_fit(bulk, send->payload.len, reply)
-                    : (send->mentions.count + bulk->count) * (reply ? 2 : 1) <= NAMED_MENTIONS_MAX;
+    bulk->flagged = true;
+    bool fits = bulk_mentions_fit(bulk, send->payload.len, reply);
     send->mentions.all = !fits;
     /* A webhook or a scheduled message has nobody to rephrase it, so it mentions everybody. */
-    if (fits || !bulk->flagged || send->sender.internal) return 0;
+    if (fits || send->sender.internal) return 0;
     return fault_set(fault, FAULT_BIG,
                      "%u members are online, too many for one message: mention everyone instead",
                      bulk->count);

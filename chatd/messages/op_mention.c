@@ -11,7 +11,6 @@ enum { USERS_MAX = 50 };
  * the caller's permission. */
 static int read_chat(struct rpc *rpc, struct store_query *query, struct room **room)
 {
-    if (client_level(rpc->task->client) < LEVEL_KEPT) return ERR_LEVEL;
     int err = rpc_enter_chat(rpc, query->stream);
     if (err == 0) err = rpc_read_chat(rpc, query);
     if (err == 0) err = rpc_await_room(rpc, query->head.version, room);
@@ -175,7 +174,7 @@ const struct op_row MENTION_OPS[] = {
      .run = op_mention_mark,
      .allow = ALLOW_MEMBERS,
      .does = "Reports what the user has [actually seen](PROTOCOL.md#mentions-that-stay-unread), "
-             "where the read positions do not show it. Requires cluster level 10.",
+             "where the read positions do not show it.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          OPTIONAL("unread", CUSTOM("seq[]"),
@@ -192,7 +191,7 @@ const struct op_row MENTION_OPS[] = {
      .allow = ALLOW_WRITERS,
      .does = "Makes one of the caller's messages an unread mention for members whom it did not "
              "reach: those who were added later, or named in an edit. In a group, it also "
-             "notifies them by push and email. Requires cluster level 10.",
+             "notifies them by push and email.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the message", .min = 1),
                       REQUIRED("users", USERS, "whom to mention", .max = USERS_MAX)),
      .answers =

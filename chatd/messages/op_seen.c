@@ -113,7 +113,6 @@ int seen_record(struct task *task, const struct seen_report *report)
     const struct room_member *me = room_member_find(room, report->user);
     if (me == NULL || !me->member) return ERR_NO_STREAM;
     change.reads = room_thread_reads(room, me);
-    change.stores_range = client_level(task->client) >= LEVEL_SEEN_RANGES;
     if (change.range.to <= (change.range.thread != 0 ? change.range.thread : me->read) &&
         !thread_reads_is_history(&change.reads, &change.range))
         return 0;
@@ -151,7 +150,6 @@ static int op_mark_range(struct rpc *rpc)
                                .from = (seq_t)arg_number(rpc->args, "from"),
                                .to = (seq_t)arg_number(rpc->args, "to")};
     bool receipts_off = false;
-    if (client_level(rpc->task->client) < LEVEL_SEEN_RANGES) return ERR_LEVEL;
     int err = rpc_enter_chat(rpc, query.stream);
     if (err == 0) err = rpc_read_chat(rpc, &query);
     if (err != 0) return err;
@@ -206,7 +204,7 @@ const struct op_row SEEN_OPS[] = {
      .allow = ALLOW_MEMBERS,
      .does = "Marks [only these messages](PROTOCOL.md#reading-part-of-a-chat) as read. The read "
              "position advances if no unread message precedes them. Otherwise the server stores "
-             "the range; it keeps a user's latest 32 in each chat. Requires cluster level 14.",
+             "the range; it keeps a user's latest 32 in each chat.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          OPTIONAL("th", SEQ, "the root of the thread that was shown; default: the main chat",

@@ -3,9 +3,7 @@
  * A send is one event, one transaction and one outcome that never changes. send.h lists the steps
  * that follow, and permissions.c says who may send what. */
 #include "chatd/chat/reactions.h"
-#include "chatd/db/user_groups.h"
 #include "chatd/messages/send_prepare.h"
-#include "log/base/level.h"
 
 enum {
     SEND_KEY_BYTES_MAX = 128,
@@ -50,22 +48,11 @@ static struct mentions read_mentions(struct session *session, struct op *op, str
                                      bool only_in_thread, struct buf *payload)
 {
     struct mentions mentions = metadata_read(op, args, payload);
-    if (mentions.groups_count > 0 && client_level(session->worker->client) < LEVEL_USER_GROUPS)
-        args_refuse(args, "ment", "cannot contain user groups until the upgrade is finalized");
     mentions_drop(&mentions, session_user(session)); /* A user's own messages never count. */
     if (only_in_thread) mentions.all = false;        /* Its followers are notified instead. */
     /* The users whom a reply names still have to follow its thread. */
     if (mentions.all && !mentions.online && !arg_given(args, "th")) mentions.count = 0;
     return mentions;
-}
-
-/* `broadcast` is ignored without `th`. */
-static bool read_broadcast(const struct session *session, struct args *args)
-{
-    bool broadcast = arg_flag(args, "broadcast") && arg_given(args, "th");
-    if (broadcast && client_level(session->worker->client) < LEVEL_FILTERS)
-        args_refuse(args, "broadcast", "requires cluster level 10");
-    return broadcast;
 }
 
 /* This creates a send even if args have failed, because its refusal must keep its place. */
@@ -90,7 +77,8 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
         if (original.seq != 0) args_refuse(args, "fwd", "is allowed only for messages");
         if (re == 0 && kind != EVENT_CALL) args_refuse(args, "re", "must be the seq of a message");
     }
-    bool broadcast = kind != EVENT_NONE && read_broadcast(session, args);
+    /* `broadcast` is ignored without `th`. */
+    bool broadcast = kind != EVENT_NONE && arg_flag(args, "broadcast") && arg_given(args, "th");
     if (kind == EVENT_REACT || kind == EVENT_PIN) check_toggle(kind, roster != 0, op, args);
 
     struct mentions mentions = {0};
@@ -210,8 +198,7 @@ const struct op_row SEND_OPS[] = {
                   .min = 1),
          OPTIONAL(
              "broadcast", BOOL,
-             "with `th`: [also send the reply to the channel](PROTOCOL.md#also-send-to-channel). "
-             "Requires cluster level 10"),
+             "with `th`: [also send the reply to the channel](PROTOCOL.md#also-send-to-channel)"),
          OPTIONAL("ment", CUSTOM("string[]"),
                   "the users that a `msg` mentions; each mention is counted in the mentioned "
                   "user's inbox. `@all` and `@here` mention everybody, and `@online` the members "

@@ -7,7 +7,6 @@
 #include "chatd/messages/read_privacy.h"
 #include "chatd/messages/thread_lists.h"
 #include "chatd/rpc/rpc.h"
-#include "log/base/level.h"
 
 /* Read the thread's root. If the root is in cold history, look for replies first, and set
  * *has_replies. A reply proves that the root is valid, so the slow read is then skipped. */
@@ -97,7 +96,6 @@ static int op_thread_mark(struct rpc *rpc)
 {
     struct thread_id thread;
     seq_t head, read = (seq_t)arg_number(rpc->args, "read");
-    if (client_level(rpc->task->client) < LEVEL_THREAD_READS) return ERR_LEVEL;
     int err = find_thread(rpc, &thread, &head);
     if (err != 0) return err;
     if (read > head) return rpc_bad_field(rpc, "read", "must not be greater than the chat's head");
@@ -127,7 +125,7 @@ const struct op_row THREAD_OPS[] = {
      .run = op_thread_mark,
      .allow = ALLOW_MEMBERS,
      .does = "Marks a thread as read up to an event, on all of the user's devices. The read "
-             "position never moves backward. Requires cluster level 6.",
+             "position never moves backward.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"),
          REQUIRED("th", SEQ, "the thread's root message", .min = 1),

@@ -1,7 +1,6 @@
 /* chatd/messages/own_message.h -- marks a message as read by its author.
  *
- * This is needed for thread replies that also go to the channel, and for `keep_unread` below
- * LEVEL_SEEN_RANGES.
+ * This is needed for thread replies that also go to the channel.
  *
  * Thread: the task's. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_MESSAGES_OWN_MESSAGE_H_

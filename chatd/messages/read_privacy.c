@@ -12,7 +12,6 @@ int read_privacy_update(struct rpc *rpc, bool *receipts_off)
 {
     *receipts_off = false;
     const struct session *session = rpc_session(rpc);
-    if (client_level(rpc->task->client) < LEVEL_WORKPLACE) return 0;
     if (session == NULL) return ERR_CANCELED;
     bool off = session->person->privacy.receipts_off;
     int err = 0;

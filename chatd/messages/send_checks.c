@@ -4,7 +4,6 @@
 #include "chatd/db/roster.h"
 #include "chatd/live/block.h"
 #include "chatd/messages/send_limits.h"
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "raft/part/keep.h"
 
@@ -67,8 +66,7 @@ static unsigned access_checks(struct send *send, struct slice member, struct txn
     if (send->kind == EVENT_DEL && !send->commit.held)
         checks[fixed++] = (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(KEEP_HOLD)};
     /* Deletions and `void` sends are allowed regardless of roles and blocks. */
-    if (send->kind == EVENT_NONE || send->kind == EVENT_DEL ||
-        (!send_is_direct(send) && client_level(send->call.worker->client) < LEVEL_DIFFERS))
+    if (send->kind == EVENT_NONE || send->kind == EVENT_DEL)
         return has_target || send->if_head >= 0 ? fixed : 1;
     send->commit.role_checks_at = fixed;
     if (send_is_direct(send)) {
@@ -84,7 +82,7 @@ static unsigned access_checks(struct send *send, struct slice member, struct txn
 
 /* Build the encryption check. Ciphertext requires the current roster, and plain text requires that
  * the chat has no roster. Plain text is always checked, because this front-end's view of the chat
- * and of the cluster level may lag. */
+ * may lag. */
 static struct txn_check roster_check(const struct send *send)
 {
     struct txn_check check = {.kind = TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)};

@@ -10,18 +10,15 @@
 #include "chatd/messages/send_commit.h"
 
 #include <stdlib.h>
-#include "chatd/chat/reactions.h"
 
 #include "chatd/db/hold.h"
 #include "chatd/db/roster.h"
 #include "chatd/messages/forward.h"
 #include "chatd/messages/group_mentions.h"
 #include "chatd/messages/op_seen.h"
-#include "chatd/messages/own_message.h"
 #include "chatd/messages/send_checks.h"
 #include "chatd/messages/send_limits.h"
 #include "chatd/messages/send_reply.h"
-#include "log/base/level.h"
 
 /* The most commit attempts for a send with an idempotency key. See retry_key. */
 enum { KEY_ATTEMPTS_MAX = 8 };
@@ -51,11 +48,7 @@ static void read_encryption(struct send *send, void (*done)(struct client_query 
 /* Collect the record's tags, in order of priority: files, a reply's mention tags
  * (reply_mention_tag), the ids of mentioned users, and the ids of the thread's other followers. If
  * the record has no space for a user's tag, the user gets a `told` event (send_reply.c). A reaction
- * has only its reaction_tag.
- *
- * If the cluster version is below LEVEL_KEPT, the mentioned users' ids come before the mention
- * tags. Older front-ends send no notification for a mention tag. `memory` is the storage for the
- * mention tags. */
+ * has only its reaction_tag. `memory` is the storage for the mention tags. */
 static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX],
                             char memory[RECORD_TAGS_MAX][CHAT_KEY_BYTES])
 {
@@ -71,13 +64,10 @@ static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX
         return count;
     }
     CHECK(count + send->mentions.named_count <= RECORD_TAGS_MAX);
-    unsigned level = client_level(send->call.worker->client);
-    if (send->kind == EVENT_REACT && !send->target.own && level >= LEVEL_REACTION_TAGS)
+    if (send->kind == EVENT_REACT && !send->target.own)
         tags[count++] =
             reaction_tag(memory[0], (struct slice){send->reply.author, send->reply.author_len});
-    while (level < LEVEL_KEPT && tagged < send->mentions.named_count)
-        tags[count++] = users[tagged++];
-    if (send->thread != 0 && level >= LEVEL_THREAD_READS)
+    if (send->thread != 0)
         for (unsigned i = 0; i < send->mentions.named_count && count < RECORD_TAGS_MAX; i++)
             tags[count++] = reply_mention_tag(memory[i], users[i]);
     while (tagged < send->mentions.count && count < RECORD_TAGS_MAX)
@@ -103,13 +93,10 @@ static bool is_reencrypted(const struct send *send)
     return send->commit.roster != 0 && send->commit.key_attempts > 0;
 }
 
-/* How many of the sender's receipts the transaction advances: none, `recv`, or `recv` and `read`.
- * Older nodes cannot advance `read` conditionally, so mark_own_event does that afterward. */
+/* How many of the sender's receipts the transaction advances: none, or `recv` and `read`. */
 static unsigned receipts_count(const struct send *send)
 {
-    if (record_flags(send) != RECORD_COUNTED || send->commit.scheduled) return 0;
-    bool conditional = client_level(send->call.worker->client) >= LEVEL_SEEN_RANGES;
-    return send->commit.keep_unread && !conditional ? 1 : 2;
+    return record_flags(send) == RECORD_COUNTED && !send->commit.scheduled ? 2 : 0;
 }
 
 static void propose(struct sending *sending)
@@ -246,16 +233,12 @@ static void mark_own_event(struct task *task, struct send *send, seq_t thread, u
                                  .user = send_user(send),
                                  .version = outcome->version,
                                  .range = {thread, outcome->last, outcome->last, 0, 0}};
-    unsigned level = client_level(task->client);
-    int err = thread != 0 && level >= LEVEL_THREAD_READS ? seen_record(task, &report) : 0;
+    int err = thread != 0 ? seen_record(task, &report) : 0;
     if (err != 0 || !(flags & RECORD_COUNTED)) return;
     report.range = (struct seen_range){0, outcome->last, outcome->last, outcome->ordinal - 1,
                                        outcome->ordinal};
     report.delivers = true;
-    if (level >= LEVEL_SEEN_RANGES)
-        (void)!seen_record(task, &report);
-    else
-        (void)own_message_read(task, report.chat, report.user, outcome->last, outcome->ordinal);
+    (void)!seen_record(task, &report);
 }
 
 static bool is_reply(const struct record_view *record)
@@ -340,7 +323,7 @@ static bool leaves_own_event_unread(const struct send *send)
     struct seat *seat = send_seat(send);
     const struct room_member *me = seat != NULL && seat_is_known(seat) ? seat_member(seat) : NULL;
     return record_flags(send) == RECORD_COUNTED &&
-           (receipts_count(send) < 2 || me == NULL ||
+           (receipts_count(send) == 0 || me == NULL ||
             me->read_ordinal + 1 < send->commit.outcome.ordinal);
 }
 

@@ -9,7 +9,6 @@
 
 #include "chatd/chat/pins.h"
 #include "chatd/messages/reaction_reads.h"
-#include "log/base/level.h"
 
 enum {
     EDITS_MAX = 1000,
@@ -27,8 +26,7 @@ _Static_assert(EDITS_MAX + PINS_MAX + 1 + CHECKED_MAX <= DEPENDENTS_MAX,
 
 static bool has_own_limit(const struct send *send)
 {
-    return (send->kind == EVENT_EDIT || send->kind == EVENT_PIN || send->kind == EVENT_REACT) &&
-           client_level(send->call.worker->client) >= LEVEL_DEPENDENTS;
+    return send->kind == EVENT_EDIT || send->kind == EVENT_PIN || send->kind == EVENT_REACT;
 }
 
 static bool is_removal(const struct send *send)

@@ -25,7 +25,6 @@
 #include "chatd/messages/send_reply.h"
 #include "chatd/net/sock.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 /* A cheaper delivery needs no deposit, because the price of the write limits a burst of those. */
 enum { DEPOSIT_NS_MIN = 250000 };
@@ -160,8 +159,8 @@ static int read_target(struct task *task, struct send *send, bool hot_only,
         struct slice rows = buf_bytes(&query.rows);
         *head = query.head;
         if (err != 0 || !next_record(&rows, &record)) return err;
-        deletes_other = send->kind == EVENT_DEL && record.kind != EVENT_MSG &&
-                        event_posted(&record) && client_level(task->client) >= LEVEL_DELETE_ANY;
+        deletes_other =
+            send->kind == EVENT_DEL && record.kind != EVENT_MSG && event_posted(&record);
         if (!deletes_other || record.kind != EVENT_EDIT || record.ref < head->first) break;
         /* Deleting an edit deletes its message, because the edit is that message's text. */
         send->re = record.ref;
@@ -173,8 +172,7 @@ static int read_target(struct task *task, struct send *send, bool hot_only,
         send->target.reaction = record.kind == EVENT_REACT;
         deletion_body_write(&send->payload, &record);
     }
-    if (send->kind == EVENT_DEL && (record.flags & RECORD_LISTED) &&
-        client_level(task->client) >= LEVEL_REPLY_DELS)
+    if (send->kind == EVENT_DEL && (record.flags & RECORD_LISTED))
         deletion_body_write(&send->payload, &record);
     if (record.flags & RECORD_ERASED) return 0;
     note_target(send, record.kind, (record.flags & RECORD_LISTED) != 0, event_user(&record));
@@ -296,7 +294,7 @@ static int check_limits(struct send *send, struct room *room, struct fault *faul
     bool denied = send->mentions.all && !may_mention_all(send->sender.role, room->members_count) &&
                   !is_from_webhook(send);
     if (denied && send->thread != 0)
-        send->mentions.all = false; /* Version 0.4 accepts such a reply, and ignores the mention. */
+        send->mentions.all = false; /* Accept the reply, and ignore the mention. */
     else if (denied)
         return fault_set(
             fault, FAULT_DENIED,

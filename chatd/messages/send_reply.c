@@ -16,7 +16,6 @@
 #include "chatd/messages/thread_lists.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     /* The timeout for each step after the commit. It is short, because the sender is waiting and
@@ -136,8 +135,7 @@ int reply_prepare(struct task *task, struct send *send, struct room *room)
         count = add_members(send, task, room, users, count);
 
     int err = 0;
-    if (room->replies_since == 0 && client_level(task->client) >= LEVEL_THREAD_READS)
-        err = stamp_first_reply(task, send_chat(send));
+    if (room->replies_since == 0) err = stamp_first_reply(task, send_chat(send));
     if (err == 0 && send->reply.broadcast) err = record_broadcast(task, send);
     if (err == 0) err = followers_join(task, thread_of(send), users, count, &rows);
     if (err != 0) return err;
@@ -271,8 +269,7 @@ static void reply_acknowledge(struct send *send, seq_t thread)
                                      .read = send->commit.outcome.last,
                                      .done = position_stored,
                                      .arg = send};
-    bool reads_thread = !send->commit.scheduled && !send->commit.keep_unread;
-    if (reads_thread && client_level(worker->client) >= LEVEL_THREAD_READS)
+    if (!send->commit.scheduled && !send->commit.keep_unread)
         thread_reads_raise(&worker->rooms.thread_writers, worker->client, &mark);
     else
         send_ok(send);

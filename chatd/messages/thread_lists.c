@@ -11,7 +11,6 @@
 #include "chatd/db/followed.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     /* How many events to search for a reply's `told` event before assuming that it exists. */
@@ -69,7 +68,7 @@ static int finish_follow(struct task *task, const struct intent *intent)
                                  user};
     /* A late handler keeps a row that a later mention has added. */
     err = RETRY_CONFLICTS(task, try_sync_row(task, user, &row, intent->late ? head : UINT64_MAX));
-    if (err != 0 || follow || client_level(task->client) < LEVEL_THREAD_READS) return err;
+    if (err != 0 || follow) return err;
     const struct thread_mark mark = {row.chat, user, root, head, task_wake, .arg = task};
     thread_reads_raise(&intent->worker->rooms.thread_writers, task->client, &mark);
     err = task_wait(task);
@@ -258,7 +257,6 @@ static int finish_reply(struct task *task, const struct intent *intent)
     (void)slice_after(intent->stream, THREADS_STREAM, &thread.chat);
     struct last_reply reply;
     seq_t missing = 0;
-    if (client_level(task->client) < LEVEL_OUTBOX) return 0;
     int err = read_last_reply(task, thread, &reply);
     seq_t from = reply.row.seq + 1;
     if (err == 0 && reply.untagged_count > 0 && !(reply.record.flags & RECORD_ERASED))

@@ -7,7 +7,6 @@
 
 #include "chatd/db/seqs.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     /* The most replies to check for one page, in addition to the page's own events. */
@@ -136,8 +135,7 @@ static int read_missing(struct rpc *rpc, struct slice chat, struct slice seqs,
         query.picks = batch;
         /* Have the log store filter out the replies that are not deleted, except when reading cold
          * history. A cold read may stop early, and only the returned rows show how far it got. */
-        if (client_level(rpc->task->client) >= LEVEL_FILTERS && !rpc->call->cold)
-            query.skip_listed = 1;
+        if (!rpc->call->cold) query.skip_listed = 1;
         int err = rpc_read_chat(rpc, &query);
         if (err != 0) return err;
         *version = query.head.version;

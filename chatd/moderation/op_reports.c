@@ -13,7 +13,6 @@
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "raft/part/keep.h"
 
 enum { FILTER_RECORDS_MAX = 1000 }; /* Records scanned per page of a filtered audit log. */
@@ -235,8 +234,6 @@ static int delete_reported(struct rpc *rpc, const struct record_view *report)
 static int op_report_delete(struct rpc *rpc)
 {
     struct record_view report = {0};
-    if (client_level(rpc->task->client) < LEVEL_DELETE_ANY)
-        return rpc_fail(rpc, FAULT_OP, "this needs the cluster upgrade to be finalized");
     int err = begin_review(rpc, &report);
     if (err == 0) err = enqueue_closing(rpc, &report);
     if (err == 0) err = delete_reported(rpc, &report);

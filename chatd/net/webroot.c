@@ -11,17 +11,11 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-/* With their compressed forms, the encryption library (.wasm) has 12 MB, and the file viewer's
- * libraries (.mjs) have 7 MB. Version 0.2 skips both kinds and 0.3 skips the second, so the other
- * files keep the limit that those versions enforce. */
-enum { LIBRARY_BYTES_MAX = 3 * WEBROOT_BYTES_MAX };
-
 struct webroot {
     struct webfile files[WEBROOT_FILES_MAX];
     bool mapped[WEBROOT_FILES_MAX][WEBFORMS_MAX];
     size_t count;
     size_t bytes_left;
-    size_t library_bytes_left;
     struct env *env;    /* While loading. */
     const char *folder; /* While loading. */
     int err;            /* The first while loading. */
@@ -114,19 +108,17 @@ static int load_forms(struct webroot *root, const char *path, struct webfile *fi
         const char *ending;
         const char *coding;
     } forms[WEBFORMS_MAX] = {{".br", "br"}, {".gz", "gzip"}, {"", NULL}};
-    const char *ending = strrchr(path, '.');
-    bool is_library = strcmp(ending, ".wasm") == 0 || strcmp(ending, ".mjs") == 0;
-    size_t *left = is_library ? &root->library_bytes_left : &root->bytes_left;
+    bool is_library = strcmp(strrchr(path, '.'), ".mjs") == 0;
     for (size_t i = 0; i < WEBFORMS_MAX; i++) {
         char packed[4096];
         struct slice body;
         int len = snprintf(packed, sizeof(packed), "%s%s", path, forms[i].ending);
         if (len < 0 || (size_t)len >= sizeof(packed)) return ERR_INVAL;
-        bool mapped = strcmp(ending, ".mjs") == 0 && map_body(packed, *left, &body);
-        int rv = mapped ? 0 : read_body(root, packed, *left, &body);
+        bool mapped = is_library && map_body(packed, root->bytes_left, &body);
+        int rv = mapped ? 0 : read_body(root, packed, root->bytes_left, &body);
         if (rv == ERR_NOT_FOUND && forms[i].coding != NULL) continue;
         if (rv != 0) return rv;
-        *left -= body.len;
+        root->bytes_left -= body.len;
         root->mapped[file - root->files][file->forms_count] = mapped;
         file->forms[file->forms_count++] =
             (struct webform){.coding = forms[i].coding, .etag = etag_of(body), .body = body};
@@ -161,7 +153,6 @@ int webroot_load(struct env *env, const char *folder, struct webroot **out)
 {
     struct webroot *root = mem_zero(sizeof(*root));
     root->bytes_left = WEBROOT_BYTES_MAX;
-    root->library_bytes_left = LIBRARY_BYTES_MAX;
     root->env = env;
     root->folder = folder;
     int rv = env_dir_list(env, folder, name_found, root);

@@ -12,8 +12,8 @@
 #include "log/env/env.h"
 
 enum {
-    WEBROOT_FILES_MAX = 128,             /* Packed forms not counted. */
-    WEBROOT_BYTES_MAX = 8 * 1024 * 1024, /* Packed forms counted. */
+    WEBROOT_FILES_MAX = 128,              /* Packed forms not counted. */
+    WEBROOT_BYTES_MAX = 32 * 1024 * 1024, /* Packed forms counted. */
     WEBFORMS_MAX = 3,
 };
 
@@ -37,7 +37,7 @@ struct webfile {
 /* Read folder (absolute; blocking). app.js.br and app.js.gz are packed forms of app.js. Names with
  * another ending than those of a web page (.html .js .css .svg .png .ico .webmanifest .json .map
  * .woff2 .wasm .mjs) are left out. ERR_NOT_FOUND: no such folder, or no index.html; ERR_TOO_BIG:
- * beyond a limit. .wasm and .mjs files share a limit of their own, 3 times WEBROOT_BYTES_MAX. */
+ * beyond a limit. */
 MUST_CHECK int webroot_load(struct env *env, const char *folder, struct webroot **out);
 void webroot_destroy(struct webroot *root); /* NULL is fine. */
 

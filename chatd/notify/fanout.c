@@ -15,7 +15,6 @@
 #include "chatd/notify/excerpt.h"
 #include "chatd/notify/push.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 
 enum {
@@ -110,7 +109,7 @@ static void save(struct fanout *fanout)
     if (fanout->passes != NULL) retries_save_open(all->retries, fanout->chat);
     if (at.from > at.seq)
         retries_finish(all->retries, at.chat, at.topic, at.seq);
-    else if (client_level(all->worker->client) >= LEVEL_FANOUTS)
+    else
         retries_note(all->retries, &at, true);
 }
 
@@ -351,7 +350,6 @@ static void write_notifications(struct task *task, const struct mailing *mailing
         bool guest = errs[i] == ERR_REJECTED;
         if (guest) (void)!db_get(task, names[i].stream, slice_str(USER_NAME), &name);
         news->direct = members->ask.direct;
-        news->legacy_tags = client_level(task->client) < LEVEL_THREAD_READS;
         news_write(news, members->all->worker->org.notices,
                    excerpt_sender(task, news, name.value, guest), members->title);
     }

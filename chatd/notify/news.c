@@ -207,7 +207,7 @@ bool news_mentions(const struct news *news, struct slice user)
     /* A thread's followers are normally notified as if they were mentioned. Direct chats are an
      * exception. Everybody there follows every thread, so replies would notify users who have muted
      * the chat. */
-    if (news->direct && news->thread != 0 && !news->legacy_tags) return false;
+    if (news->direct && news->thread != 0) return false;
     return has_tag(news, user) || has_follower(news, user);
 }
 

@@ -64,9 +64,6 @@ struct news {
     bool encrypted; /* Only the recipient's device can read the text. */
     bool direct;    /* The chat is a direct chat or a group direct message (audience.h). */
     bool broadcast; /* The message is a reply that was also sent to the channel. */
-    /* The cluster is below LEVEL_THREAD_READS, so mentioned users and followers have the same
-     * tags. */
-    bool legacy_tags;
     enum org_notices shown;
     enum news_call call; /* A notification about a call has no `batch` and no text. */
     seq_t seq;     /* The event that caused the notification. It orders a chat's notifications. */

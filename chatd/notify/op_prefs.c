@@ -2,11 +2,9 @@
  *
  * Each preference is one attribute of the user's stream. Its JSON is rebuilt from the validated
  * values, not copied from the request. A preference that has its default value is not stored. */
-#include "chatd/chat/reactions.h"
 #include "chatd/notify/keywords.h"
 #include "chatd/notify/preferences.h"
 #include "chatd/rpc/rpc.h"
-#include "log/base/level.h"
 
 enum { SECTIONS_MAX = 50, SECTION_NAME_BYTES_MAX = 200 };
 
@@ -101,9 +99,7 @@ static int store_given(struct rpc *rpc)
         if (slice_equal(buf_bytes(json), slice_str(PREFS[i].absent))) json->len = 0;
         db_set_or_drop(txn, slice_str(PREFS[i].key), buf_bytes(json));
     }
-    if (txn->txn.sets_count == 0) return 0;
-    unsigned level = arg_given(rpc->args, "reactions_read") ? LEVEL_REACTION_TAGS : LEVEL_WORKPLACE;
-    return client_level(rpc->task->client) < level ? ERR_LEVEL : db_commit(txn);
+    return txn->txn.sets_count == 0 ? 0 : db_commit(txn);
 }
 
 static int op_me_prefs(struct rpc *rpc)
@@ -132,8 +128,7 @@ const struct op_row PREFS_OPS[] = {
      .guards = GUARD_ALLOW_MUTED,
      .run = op_me_prefs,
      .does = "Sets the preferences that are given, and returns all of them. They apply on all the "
-             "user's devices, and each device gets a `me` push when they change. Setting one "
-             "requires cluster level 9.",
+             "user's devices, and each device gets a `me` push when they change.",
      .fields = FIELDS(
          OPTIONAL("keywords", CUSTOM("string[]"),
                   "words or phrases that cause a notification like a mention, each of at most 100 "
@@ -141,7 +136,7 @@ const struct op_row PREFS_OPS[] = {
                   .max = KEYWORDS_MAX),
          OPTIONAL("reactions_read", INT,
                   "the `ts` of the latest [reaction](PROTOCOL.md#reactions-to-the-users-messages) "
-                  "that the user has dismissed. Requires cluster level 14"),
+                  "that the user has dismissed"),
          OPTIONAL("receipts", BOOL,
                   "`false`: other users no longer see how far this user has read a chat"),
          OPTIONAL("sections", CUSTOM("section[]"),

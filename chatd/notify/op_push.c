@@ -10,7 +10,6 @@
 #include "chatd/proto/time_zone.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "raft/http/url.h"
 
 enum {
@@ -77,7 +76,7 @@ static int parse_quiet_days(struct rpc *rpc, struct prefs *prefs)
         if (number < 1 || number > WEEK_DAYS) return rpc_bad_field(rpc, "quiet_days", RULE);
         prefs->days |= 1U << (number - 1);
     }
-    return prefs->days != 0 && client_level(rpc->task->client) < LEVEL_QUIET_DAYS ? ERR_LEVEL : 0;
+    return 0;
 }
 
 /* Whether the request sets the time zone. New quiet hours always do, because it defaults to UTC. */

@@ -13,7 +13,6 @@
 #include <uthash.h>
 
 #include "chatd/db/db.h"
-#include "log/base/level.h"
 
 enum {
     PAGE_ENTRIES = 512, /* Entries per transaction. Each takes up to 350 bytes. */
@@ -152,17 +151,12 @@ static void entry_free(struct retry_entry *entry)
     free(entry);
 }
 
-static bool is_enabled(const struct retry_part *part)
-{
-    return part->held && client_level(part->all->scheduler->client) >= LEVEL_SCALE;
-}
-
 static void wake_if_ready(struct retry_part *part)
 {
     void (*waiter)(void *arg) = part->waiter;
     bool written =
         part->awaited_count == 0 || (part->writing_count == 0 && list_empty(&part->dirty));
-    if (is_enabled(part) && !part->failing && !(part->loaded && written)) return;
+    if (part->held && !part->failing && !(part->loaded && written)) return;
     part->waiter = NULL;
     if (waiter != NULL) waiter(part->waiter_arg);
 }
@@ -320,7 +314,7 @@ static void sync_part(struct task *task, void *arg)
 
 static void sync_soon(struct retry_part *part)
 {
-    if (part->running || !is_enabled(part) || (part->loaded && list_empty(&part->dirty))) return;
+    if (part->running || !part->held || (part->loaded && list_empty(&part->dirty))) return;
     part->running = true;
     task_start(task_create(part->all->scheduler), sync_part, part);
 }
@@ -387,7 +381,7 @@ static struct retry_part *part_of(const struct retries *retries, struct slice ch
     if (retries->parts == NULL || retries->stopped) return NULL;
     struct retry_part *part =
         &retries->parts[client_partition_of(retries->scheduler->client, chat)];
-    return is_enabled(part) ? part : NULL;
+    return part->held ? part : NULL;
 }
 
 /* Queue the entry for writing. A queued entry keeps its place, so `awaited_count` stays correct. */

@@ -4,7 +4,7 @@
  * One worker reads each partition's feed. It saves a delivery if the delivery has to wait for a
  * retry, or is still in progress when the feed advances. Only the delivery's latest notification is
  * saved. A worker that takes over the feed loads ("inherits") these notifications. A delivery that
- * succeeds in time is never written. Nothing is saved while the cluster level is below LEVEL_SCALE.
+ * succeeds in time is never written.
  *
  * Borrows: the scheduler. Thread: the worker's. Tests: web_push_failover_test.
  * Bounds: one entry for each delivery and fan-out, and RETRIES_INHERITED_MAX inherited entries per

@@ -5,7 +5,6 @@
 
 #include "chatd/db/outbox/queue.h"
 #include "chatd/outbox/kinds.h"
-#include "log/base/level.h"
 
 enum { RETRY_MS = 60000, PAGE = 256 };
 
@@ -43,8 +42,7 @@ static int run_intent(void *arg, const struct record_view *record, struct intent
     intent.late = true;
     int err = intent.kind->run(task, &intent);
     /* The bucket has its own health conditions. */
-    bool stays =
-        err == ERR_COLD || err == ERR_COLD_LOST || client_level(task->client) < LEVEL_OUTBOX;
+    bool stays = err == ERR_COLD || err == ERR_COLD_LOST;
     return err == 0 || stays ? err : outbox_enqueue(task, &intent);
 }
 
@@ -90,8 +88,7 @@ static void run_pass(struct task *task, void *arg)
     struct db_scan *list =
         db_scan(task, query_attributes(slice_str(COLD_REPAIRS_STREAM), slice_str(""), PAGE));
     const struct task_block *mark = task_mark(task);
-    bool possible = client_level(task->client) >= LEVEL_COLD;
-    for (struct item_view entry; possible && db_next_item(list, &entry);) {
+    for (struct item_view entry; db_next_item(list, &entry);) {
         (void)finish_entry(task, &entry);
         task_free_since(task, mark);
     }

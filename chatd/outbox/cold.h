@@ -1,7 +1,7 @@
 /* chatd/outbox/cold.h -- finishes the events that need cold history.
  *
  * The feed never waits for the bucket. It lists such records in COLD_REPAIRS_STREAM, and a separate
- * task works through that list. Unlike the retry queue, the list exists from LEVEL_COLD on.
+ * task works through that list.
  *
  * Thread: the loop's. */
 #ifndef CHATD_OUTBOX_COLD_H_

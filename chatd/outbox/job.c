@@ -13,7 +13,6 @@
 #include "chatd/outbox/retry.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 
 enum {
@@ -77,15 +76,12 @@ static int finish_event(struct task *task, const struct item *item)
 {
     int err = item->intent.kind->run(task, &item->intent);
     if (err == ERR_COLD) return postpone_cold(task, item);
-    if (err == 0 || client_level(task->client) < LEVEL_OUTBOX) return err;
-    return enqueue(task, &item->intent);
+    return err == 0 ? 0 : enqueue(task, &item->intent);
 }
 
 static int enqueue_if_pending(struct task *task, const struct item *item)
 {
     struct intent intent = item->intent;
-    /* The level was raised so recently that this front-end has not heard of it. */
-    if (client_level(task->client) < LEVEL_OUTBOX) return ERR_LEVEL;
     int err = intent_load(task, &intent);
     return err != 0 || intent.version == 0 ? err : enqueue(task, &intent);
 }

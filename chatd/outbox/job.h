@@ -6,7 +6,7 @@
  * still pending. No intent therefore holds up the feed for longer than one attempt.
  *
  * Borrows: all arguments. Thread: the loop's.
- * Errors:  below LEVEL_OUTBOX, or if the queue is unavailable, the feed waits and tries again.
+ * Errors:  if the queue is unavailable, the feed waits and tries again.
  * Bounds:  8 intents at a time for each partition. Tests: outbox_test, repair_test. */
 #ifndef CHATD_OUTBOX_JOB_H_
 #define CHATD_OUTBOX_JOB_H_

@@ -5,7 +5,6 @@
 #include "chatd/db/outbox/queue.h"
 #include "chatd/outbox/kinds.h"
 #include "chatd/worker.h"
-#include "log/base/level.h"
 
 enum {
     POLL_MS = 60000,
@@ -118,7 +117,7 @@ static void start_pass(struct env_timer *timer)
     struct outbox_retry *retry = CONTAINER_OF(timer, struct outbox_retry, timer);
     retry->next_ms = UINT64_MAX;
     outbox_retry_within(retry, retry->in_pass ? PAUSE_MS : POLL_MS);
-    if (retry->in_pass || client_level(retry->scheduler->client) < LEVEL_OUTBOX) return;
+    if (retry->in_pass) return;
     retry->in_pass = true;
     task_start(task_create(retry->scheduler), run_pass, retry);
 }

@@ -70,19 +70,16 @@ static void put_number(struct buf *out, char before, uint64_t value)
     buf_put(out, number.data, number.len);
 }
 
-void position_write(const struct position *position, bool may_skip, struct buf *out)
+void position_write(const struct position *position, struct buf *out)
 {
-    unsigned count = position->parts_count, next = 0;
-    bool skips = may_skip && count > 0 && position->parts[count - 1].part >= count;
-    out_raw(out, slice_str(skips ? "\"3" : "\"2"));
+    unsigned next = 0;
+    out_raw(out, slice_str("\"3"));
     put_number(out, '.', position->listed);
-    for (unsigned i = 0; i < count; i++, next++) {
+    for (unsigned i = 0; i < position->parts_count; i++) {
         const struct position_part *one = &position->parts[i];
-        for (; !skips && next < one->part; next++)
-            put_number(out, '.', 0);
         if (next < one->part) put_number(out, '.', one->part);
         put_number(out, next < one->part ? '-' : '.', one->index);
-        next = one->part;
+        next = one->part + 1U;
     }
     buf_u8(out, '"');
 }

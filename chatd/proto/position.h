@@ -5,9 +5,9 @@
  * has a larger index. All zeroes is "knows nothing".
  * Owns:   its parts, until position_free. Thread: any, one at a time.
  * Format: text, opaque to clients: the format version, the list's version and the indexes, in hex,
- *         with points between them. Version 2 has an index for each partition from 0 on, as in
- *         "2.5.0.0.14.9". Version 3 may skip partitions, by naming the one at which it continues:
- *         "3.5.2-14.9". */
+ *         with points between them. Version 3 may skip partitions, by naming the one at which it
+ *         continues: "3.5.2-14.9". Version 2, which clients may have stored, has an index for each
+ *         partition from 0 on: "2.5.0.0.14.9". */
 #ifndef CHATD_PROTO_POSITION_H_
 #define CHATD_PROTO_POSITION_H_
 
@@ -30,8 +30,8 @@ void position_set(struct position *position, part_t part, index_t index);
 void position_copy(struct position *to, const struct position *from); /* to is freed first. */
 void position_free(struct position *position);
 
-/* Append it as a JSON string. It has version 3 only if may_skip is set and there is a gap. */
-void position_write(const struct position *position, bool may_skip, struct buf *out);
+/* Append it as a JSON string. */
+void position_write(const struct position *position, struct buf *out);
 /* ERR_INVAL: it is malformed; *out is untouched. Any other format version is read as "knows
  * nothing". */
 MUST_CHECK int position_read(struct slice text, struct position *out);

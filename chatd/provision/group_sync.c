@@ -30,7 +30,7 @@ void group_sync_add(struct task *task, struct group_sync *sync, const struct lda
     for (size_t i = 0; i < sync->count; i++) {
         struct user_group *group = &sync->planned[i];
         if (!ldap_group_has(request, &request->groups[i], person)) continue;
-        if (group->users_count < user_group_members_max(task))
+        if (group->users_count < USER_GROUP_MEMBERS_MAX)
             group->users[group->users_count++] = task_copy(task, user);
         else
             group->omitted_count++;

@@ -162,7 +162,7 @@ static const char *server_failure(struct task *task, const char *why)
 bool sync_plan(struct task *task, struct sync_run *run)
 {
     struct ldap_request everyone = {.settings = run->settings, .stop = run->stop};
-    int err = client_level(task->client) < LEVEL_MANAGED ? ERR_LEVEL : read_accounts(task, run);
+    int err = read_accounts(task, run);
     if (err == 0) err = group_sync_begin(task, &run->groups, &everyone);
     if (err == 0 && !ldap_ask(task, &everyone)) {
         run->why = server_failure(task, everyone.why);

@@ -87,8 +87,7 @@ int managed_read(struct task *task, struct managed_account accounts[], size_t co
             parse_item(&accounts[i], &item);
         struct item_view profile =
             find_item(buf_bytes(&queries[i].rows), slice_str(USER_MANAGED_PROFILE));
-        if (client_level(task->client) >= LEVEL_LIFE_CYCLE)
-            accounts[i].aliases = aliases_hash(login_aliases_of(profile.value));
+        accounts[i].aliases = aliases_hash(login_aliases_of(profile.value));
     }
     return 0;
 }

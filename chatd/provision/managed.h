@@ -13,9 +13,6 @@
 #define CHATD_PROVISION_MANAGED_H_
 
 #include "chatd/db/db.h"
-#include "log/base/level.h"
-
-enum { LEVEL_MANAGED = LEVEL_ITEMS };
 
 enum managed_role { MANAGED_MEMBER, MANAGED_ADMIN, MANAGED_GUEST };
 const char *managed_role_name(enum managed_role role); /* "member", "admin" or "guest". */
@@ -47,7 +44,7 @@ struct managed_account {
     bool left; /* The account was deactivated because the person left the directory. */
     bool pending, log_out_pending, logged_out; /* The fields from here on are private. */
     uint64_t version, off_version, off_ms, profile;
-    uint64_t aliases; /* A hash of the alias list, or 0 if the cluster level allows none. */
+    uint64_t aliases; /* A hash of the alias list. */
 };
 /* Load the accounts whose `user` fields the caller has set. Each `id` is allocated in the task's
  * memory. */

@@ -43,10 +43,7 @@ MUST_CHECK bool permission_held(const struct permission *permission, struct room
 /* Fill `out` with transaction checks, and return their count. They enforce the permission in a
  * group at commit time, and must follow a membership check. `role` is the user's role, and
  * `announcements` is true for an announcement group. Both come from the cached chat state. `key` is
- * the user's member key, and is borrowed.
- *
- * The checks need cluster level LEVEL_DIFFERS. Earlier levels have neither the reader role nor
- * announcement groups. */
+ * the user's member key, and is borrowed. */
 enum { PERMISSION_CHECKS_MAX = 2 };
 unsigned permission_checks(const struct permission *permission, enum role role, bool announcements,
                            struct slice key, struct txn_check out[PERMISSION_CHECKS_MAX]);

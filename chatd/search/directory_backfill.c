@@ -3,13 +3,11 @@
 
 #include "chatd/db/db.h"
 #include "chatd/db/directory.h"
-#include "log/base/level.h"
 
 enum {
     PAGE_ENTRIES = 1000,
     /* Smaller than PAGE_ENTRIES, because each entry needs a read of the user's stream. */
     LIST_PAGE_ENTRIES = 100,
-    LEVEL_POLL_MS = 1000, /* Polling is cheap, because the log client caches the cluster level. */
     RETRY_MS = 60 * 1000,
 };
 
@@ -87,15 +85,11 @@ static void run(struct task *task, void *arg)
 {
     const struct task_block *mark = task_mark(task);
     (void)arg;
-    while (client_level(task->client) < LEVEL_NORMALIZED)
-        if (task_sleep(task, LEVEL_POLL_MS) != 0) return;
     while (directory_backfill(task, DIRECTORY_PEOPLE) != 0 ||
            directory_backfill(task, DIRECTORY_GROUPS) != 0) {
         task_free_since(task, mark);
         if (task_sleep(task, RETRY_MS) != 0) return;
     }
-    while (client_level(task->client) < LEVEL_WORKPLACE)
-        if (task_sleep(task, LEVEL_POLL_MS) != 0) return;
     while (backfill_lists(task) != 0) {
         task_free_since(task, mark);
         if (task_sleep(task, RETRY_MS) != 0) return;

@@ -3,7 +3,6 @@
 
 #include "chatd/db/preview.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     /* A group does not store its number of members, so they are counted, up to this limit. */
@@ -81,18 +80,17 @@ int group_listing_write(struct rpc *rpc, const struct directory_entry groups[], 
                         unsigned *written)
 {
     bool details = arg_flag(rpc->args, "details"), may_preview = false;
-    bool upgraded = client_level(rpc->task->client) >= LEVEL_WORKPLACE;
-    struct reads reads = {.per_group = details ? READS : upgraded};
+    struct reads reads = {.per_group = details ? READS : 1};
     if (count == 0) return 0;
-    int err = details && upgraded ? preview_user_allowed(rpc->task, rpc->user, &may_preview) : 0;
-    if (err == 0 && reads.per_group > 0) err = read_groups(rpc, groups, count, &reads);
+    int err = details ? preview_user_allowed(rpc->task, rpc->user, &may_preview) : 0;
+    if (err == 0) err = read_groups(rpc, groups, count, &reads);
     if (err == 0 && rpc_session(rpc) == NULL) err = ERR_CANCELED;
     if (err != 0) return err;
 
     const struct person *person = rpc_session(rpc)->person;
     struct buf *out = rpc->reply;
     for (size_t i = 0; i < count; i++) {
-        bool archived = upgraded && is_archived(&reads.queries[i * reads.per_group + READ_KIND]);
+        bool archived = is_archived(&reads.queries[i * reads.per_group + READ_KIND]);
         if (archived && !arg_flag(rpc->args, "archived")) continue;
         out_object(out);
         out_key_string(out, "c", groups[i].subject);

@@ -23,11 +23,10 @@ static void key_derive(const struct data_keys *keys, const struct file_key *file
                     out->bytes);
 }
 
-void index_key_create(struct env *env, const struct data_keys *keys, const unsigned *level,
-                      struct index_key *out)
+void index_key_create(struct env *env, const struct data_keys *keys, struct index_key *out)
 {
     struct file_key file;
-    file_key_create(env, keys, level, &file);
+    file_key_create(env, keys, NULL, &file);
     key_derive(keys, &file, out);
 }
 

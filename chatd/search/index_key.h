@@ -18,8 +18,7 @@ struct index_key {
 };
 
 /* Create the key of a new file, with a fresh salt, as file_key_create does. */
-void index_key_create(struct env *env, const struct data_keys *keys, const unsigned *level,
-                      struct index_key *out);
+void index_key_create(struct env *env, const struct data_keys *keys, struct index_key *out);
 /* Create an empty database file with this key's header. An existing file is truncated. */
 MUST_CHECK int index_key_write(const char *path, const struct index_key *key);
 /* Read a database's key. This process must not have the database open, because closing any

@@ -259,7 +259,7 @@ static int find(struct rpc *rpc, bool users)
                               .users = users,
                               .restricted = users && !visibility_unrestricted(session),
                               .limit = (unsigned)arg_number(rpc->args, "limit")};
-    directory_words(rpc->task->client, text, &search->words);
+    words_normalized(text, &search->words);
     if (!read_cursor(search, arg_text(rpc->args, "from")))
         return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
 

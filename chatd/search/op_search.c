@@ -109,7 +109,7 @@ static int add_named_users(struct task *task, struct search *search, unsigned na
 {
     char prefix[DIRECTORY_KEY_BYTES];
     struct words words;
-    directory_words(task->client, text, &words);
+    words_normalized(text, &words);
     /* "-" is a placeholder that matches no directory entry. */
     struct slice word = words.count > 0 ? words.at[0] : slice_str("-"), user;
     for (unsigned i = 1; i < words.count; i++)
@@ -338,7 +338,7 @@ static int read_chat_edits(struct task *task, struct hit_chat *chat, struct stor
         chat->edits = buf_bytes(edits);
         if (rest.len == 0) return 0;
         bytes = sizeof(seq_t); /* The edits do not fit into one read, so take each hit by itself. */
-        query = query_edit_seqs(task->client, &query, slice_range(rest, 0, bytes));
+        query = query_edit_seqs(&query, slice_range(rest, 0, bytes));
         int err = db_query(task, &query);
         if (err != 0) return err;
     }
@@ -354,7 +354,7 @@ static int read_edits(struct task *task, struct hit_chats *chats)
         /* An edit in cold history is old enough to be in the index. */
         const struct store_query like = {.stream = chat->name, .hot_only = true};
         asked[count] = chat;
-        queries[count++] = query_edit_seqs(task->client, &like, buf_bytes(chat->seqs));
+        queries[count++] = query_edit_seqs(&like, buf_bytes(chat->seqs));
     }
     int err = query_chats(task, queries, count);
     for (size_t i = 0; i < count && err == 0; i++)

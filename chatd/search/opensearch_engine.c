@@ -16,7 +16,6 @@
 #include "raft/client/client.h"
 
 enum {
-    LEVEL_SEARCH_SPLIT = 14, /* Version 0.4 would not find the progress in a second index. */
     BATCH_BYTES = 512 * 1024,
     BACKOFF_MS_MAX = 8000,
     LOOKUP_MS = 10000,
@@ -600,11 +599,9 @@ int opensearch_index_create(const struct opensearch *client, struct task *task, 
     int err = put_index(client, task, name, DEFINITION);
     if (err == 0) err = set_refresh_interval(client, task, name);
     if (err == 0) err = opensearch_index_touch(client, task, name);
-    if (err == 0 && client_level(task->client) >= LEVEL_SEARCH_SPLIT) {
-        err = read_identity(client, task, name, &identity);
-        if (err == 0) err = put_index(client, task, second, PROGRESS_DEFINITION);
-        if (err == 0) err = put_partitions(client, task, second, partitions_count, NULL);
-    }
+    if (err == 0) err = read_identity(client, task, name, &identity);
+    if (err == 0) err = put_index(client, task, second, PROGRESS_DEFINITION);
+    if (err == 0) err = put_partitions(client, task, second, partitions_count, NULL);
     return err != 0 ? err : put_partitions(client, task, name, partitions_count, identity);
 }
 

@@ -6,9 +6,9 @@
  * deleted document's version after index.gc_deletes, so a deleted message stays as a tombstone
  * without text.
  *
- * From LEVEL_SEARCH_SPLIT on, a new index has a small second index for the indexing progress, which
- * changes with every message. Each change leaves a deleted document behind. Among the messages,
- * those would make every purge rewrite almost all segments.
+ * A new index has a small second index for the indexing progress, which changes with every message.
+ * Each change leaves a deleted document behind. Among the messages, those would make every purge
+ * rewrite almost all segments.
  *
  * Thread: the indexer's loop. Errors: see engine.h. Format: log/FORMAT.md, "Search". */
 #ifndef CHATD_SEARCH_OPENSEARCH_ENGINE_H_

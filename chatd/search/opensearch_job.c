@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/db/search_control.h"
 #include "chatd/db/search_leftovers.h"
 #include "chatd/proto/normalize.h"
 #include "chatd/proto/out.h"
@@ -509,8 +508,6 @@ static int tick(struct task *task, struct opensearch_job *job)
 {
     const struct engine_plan *plan = job->config.plan;
     if (plan->role == ENGINE_UNDECIDED || plan->request < 0) return 0;
-    if (client_level(task->client) < LEVEL_SEARCH_CONTROL)
-        return plan->role == ENGINE_CHOSEN ? store_failed(job, ERR_LEVEL) : 0;
     int err = catalog_read(task, job);
     if (err != 0) {
         announce(job, false);

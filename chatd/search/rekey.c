@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "chatd/db/schema.h"
-#include "log/base/level.h"
 #include "raft/client/client.h"
 #include "raft/program/options.h"
 
@@ -32,7 +31,6 @@ struct run {
     struct rekey *rekey;
     struct index_store *const *store;
     struct index_store_keys keys;
-    bool allowed;  /* The cluster level allows encryption. */
     bool may_copy; /* False during the delay after a failed copy. */
     bool copying, switched;
     int err; /* Why the last attempt failed, or 0. */
@@ -90,11 +88,10 @@ void rekey_set_reload_error(struct rekey *rekey, const char *why)
 
 void rekey_keys(struct rekey *rekey, struct task *task, struct index_store_keys *out)
 {
-    unsigned level = client_level(task->client);
     uv_mutex_lock(&rekey->mutex);
     out->ring = rekey->keys;
     uv_mutex_unlock(&rekey->mutex);
-    index_key_create(task->env, &out->ring, &level, &out->fresh);
+    index_key_create(task->env, &out->ring, &out->fresh);
 }
 
 /* ---- copying, on the worker thread ---- */
@@ -112,16 +109,14 @@ static int copy_step(struct run *run, struct index_store *store)
     return err;
 }
 
-/* Copy the next part of the index if it needs a different key. Copy nothing while the cluster level
- * is below LEVEL_DATA_KEYS. A lagging node can report an outdated level, and that must not cause
- * the index to be decrypted. */
+/* Copy the next part of the index if it needs a different key. */
 static void step(void *arg)
 {
     struct run *run = arg;
     struct index_store *store = *run->store;
     run->copying = run->switched = false;
     if (store == NULL) return;
-    if (!run->allowed || index_store_key(store)->id == run->keys.fresh.id) {
+    if (index_store_key(store)->id == run->keys.fresh.id) {
         index_store_copy_discard(store);
         run->err = 0;
     } else if (run->may_copy) {
@@ -219,7 +214,6 @@ void rekey_run(struct rekey *rekey, struct task *task, struct env_lane *lane,
         int last_err = run.err;
         uint64_t now_ms = env_now_ms(task->env);
         rekey_keys(rekey, task, &run.keys);
-        run.allowed = client_level(task->client) >= LEVEL_DATA_KEYS;
         run.may_copy = now_ms >= retry_ms;
         task_offload(task, lane, 0, step, &run);
         /* Skip client_release, because the log client has been destroyed. */

@@ -63,8 +63,8 @@ static void split(struct slice markdown, struct buf *text, struct buf *ranges)
     }
 }
 
-/* Clients before version 0.5 ignore "literal". They would show such text as a link with a label,
- * which hides where it leads. */
+/* A client that ignores "literal" would show such text as a link with a label, which hides
+ * where it leads. */
 static bool has_escaped_link(struct slice markdown)
 {
     for (; markdown.len > 0; markdown = slice_from(markdown, 1))

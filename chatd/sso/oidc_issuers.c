@@ -30,7 +30,6 @@ int issuer_read(struct task *task, const char *url, struct issuer *out)
 
 int issuer_write(struct task *task, const struct issuer *issuer)
 {
-    if (client_level(task->client) < LEVEL_ISSUERS) return ERR_LEVEL;
     struct db_txn *txn = db_txn(task, slice_str(OIDC_ISSUERS_STREAM));
     struct slice key = key_of(task, issuer->url);
     struct buf *value = task_buf(task);

@@ -12,10 +12,8 @@
 #define CHATD_SSO_OIDC_ISSUERS_H_
 
 #include "chatd/db/db.h"
-#include "log/base/level.h"
 
 enum {
-    LEVEL_ISSUERS = LEVEL_HOLDS,
     ISSUER_BYTES_MAX = 1024,
     ISSUER_HISTORY_MAX = 8,
     ISSUERS_LISTED_MAX = 32,
@@ -32,8 +30,7 @@ struct issuer {
 
 /* Read an issuer's history. `url` has the same form as the `oidc` setting. */
 MUST_CHECK int issuer_read(struct task *task, const char *url, struct issuer *out);
-/* Store an issuer. Returns ERR_REJECTED if it has changed since issuer_read, or ERR_LEVEL if the
- * cluster is below LEVEL_ISSUERS. */
+/* Store an issuer. Returns ERR_REJECTED if it has changed since issuer_read. */
 MUST_CHECK int issuer_write(struct task *task, const struct issuer *issuer);
 /* Read the stored issuers into an array in the task's memory. */
 MUST_CHECK int issuers_list(struct task *task, struct issuer **all, unsigned *count);

@@ -20,7 +20,6 @@
 #include "chatd/sso/oidc_link.h"
 #include "chatd/sso/oidc_session.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     LOG_PAUSE_MS = 1000,
@@ -324,11 +323,6 @@ static int find_login(struct oidc_call *call, struct slice *stream)
 static enum oidc_result admit(struct oidc_call *call, const char *linker)
 {
     const struct oidc_person *person = &call->person;
-    if (person->guest && client_level(call->rpc->task->client) < LEVEL_GUESTS) {
-        snprintf(call->why, sizeof(call->why),
-                 "guests cannot log in until you run `parley cluster upgrade`");
-        return OIDC_INVALID;
-    }
     struct account account = {
         .user = slice_str(linker),
         .created_via = slice_str(call->settings->issuer),

@@ -68,7 +68,7 @@ struct slice app_key_producer(struct slice key, char out[APP_KEY_PRODUCER_BYTES]
     return slice_str(out);
 }
 
-struct txn app_append_txn(const struct client *client, struct app_append *append)
+struct txn app_append_txn(struct app_append *append)
 {
     append->checks[APP_FAILED_REMOVED] =
         (struct txn_check){.kind = TXN_IF_ABSENT, .key = slice_str(APP_REMOVED)};
@@ -85,8 +85,8 @@ struct txn app_append_txn(const struct client *client, struct app_append *append
         txn.producer = app_key_producer(append->key, append->key_producer);
         txn.n = 1;
     }
-    txn.keep_digest = txn.n > 0 && client_level(client) >= LEVEL_KEY_EXPIRY;
-    txn.packed = client_level(client) >= LEVEL_PACKED;
+    txn.keep_digest = txn.n > 0;
+    txn.packed = true;
     /* Producers count toward the quota, because they outlast their records. To count them, flag
      * each producer's first record. The store reports the number of flagged records as the stream's
      * `ordinal`. */

@@ -63,7 +63,7 @@ struct app_append {
 enum { APP_FAILED_REMOVED, APP_FAILED_EXPECT };
 /* Build the append's transaction, for client_txn or `struct db_txn`. The result borrows from
  * `append`. */
-struct txn app_append_txn(const struct client *client, struct app_append *append);
+struct txn app_append_txn(struct app_append *append);
 /* If `outcome` only repeats an earlier rejection of the same idempotency key, advance txn->n and
  * return true. The caller must then send `txn` again.
  *

@@ -42,7 +42,6 @@ int app_stream_delete(struct task *task, struct app_stream stream, const seq_t *
     struct store_query before = app_deleted_query(task, stream), after = before;
     int err = db_query(task, &before);
     if (err != 0 && err != ERR_NO_STREAM) return err;
-    if (client_level(task->client) < LEVEL_APPLICATIONS) return ERR_LEVEL;
     *last = before.head.last;
     if (expect != NULL && *last != (*expect > 0 ? *expect : app_deleted_of(&before).last))
         return ERR_REJECTED;

@@ -14,7 +14,7 @@
 
 /* Delete the stream, and set *last to its last seq. A missing stream is not an error. Returns
  * ERR_REJECTED if `expect` is not NULL and the stream does not end there; 0 matches a stream that
- * has had no records since its deletion. Returns ERR_LEVEL below LEVEL_APPLICATIONS. */
+ * has had no records since its deletion. */
 MUST_CHECK int app_stream_delete(struct task *task, struct app_stream stream, const seq_t *expect,
                                  seq_t *last);
 

@@ -15,7 +15,6 @@ static int try_sync(struct task *task, void *arg)
 
 int follower_sync(struct task *task, struct lease_request *request)
 {
-    if (client_level(task->client) < LEVEL_APPLICATIONS) return ERR_LEVEL;
     if (request->lease == 0 && request->position.len > 0) return ERR_LOCKED;
     if (request->lease == 0 && request->action != LEASE_REBALANCE) return 0;
     return RETRY_CONFLICTS(task, try_sync(task, request));

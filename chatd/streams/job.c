@@ -103,8 +103,8 @@ uint64_t streams_expire_keys(struct task *task, struct worker *worker)
     struct namespace *all;
     size_t count;
     int64_t pause_ms = IDLE_PAUSE_MS;
-    if (client_level(worker->client) < LEVEL_KEY_EXPIRY || namespace_list(task, &all, &count) != 0)
-        return IDLE_PAUSE_MS;
+    (void)worker;
+    if (namespace_list(task, &all, &count) != 0) return IDLE_PAUSE_MS;
     const struct task_block *mark = task_mark(task);
     task->deadline_ms = DEADLINE_MS;
     for (size_t i = 0; i < count; i++) {
@@ -161,7 +161,8 @@ uint64_t streams_finish_deletions(struct task *task, struct worker *worker)
 {
     const struct task_block *mark = task_mark(task);
     uint64_t until_ms = env_now_ms(task->env) + WORK_MS;
-    while (client_level(worker->client) >= LEVEL_APPLICATIONS && settle_page(task)) {
+    (void)worker;
+    while (settle_page(task)) {
         if (env_now_ms(task->env) >= until_ms) return BUSY_PAUSE_MS;
         task_free_since(task, mark);
     }

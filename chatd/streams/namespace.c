@@ -195,9 +195,6 @@ static void put_duration(struct db_txn *txn, struct slice key, int64_t ms)
 int namespace_change(struct task *task, struct namespace_change *change)
 {
     CHECK(!change->create || change->quota > 0);
-    unsigned level = change->key_ttl_ms != 0 || change->lag_warning_ms != 0 ? LEVEL_APPLICATIONS
-                                                                            : LEVEL_NAMESPACES;
-    if (client_level(task->client) < level) return ERR_LEVEL;
     struct db_txn *txn = db_txn(task, slice_str(NAMESPACES_STREAM));
     struct slice quota = db_name(task, NAMESPACE_QUOTA, change->name);
     db_if_absent(txn, db_name(task, NAMESPACE_REMOVED, change->name));
@@ -216,7 +213,6 @@ int namespace_change(struct task *task, struct namespace_change *change)
 
 int namespace_add_token(struct task *task, struct slice name, const struct namespace_token *token)
 {
-    if (client_level(task->client) < LEVEL_APPLICATIONS) return ERR_LEVEL;
     struct buf *value = task_buf(task);
     buf_str(value, token->hash);
     buf_u8(value, token->read_only);
@@ -256,9 +252,7 @@ static struct db_txn *seal_txn(struct task *task, struct slice stream, bool purg
 {
     struct db_txn *txn = db_txn(task, stream);
     db_set(txn, slice_str(APP_REMOVED), slice_str(VALUE_SET));
-    if (purge) txn->txn.trim = txn->txn.forget = INT64_MAX;
-    if (purge && client_level(task->client) >= LEVEL_KEY_EXPIRY)
-        txn->txn.forget_producers = INT64_MAX;
+    if (purge) txn->txn.trim = txn->txn.forget = txn->txn.forget_producers = INT64_MAX;
     return txn;
 }
 
@@ -308,7 +302,7 @@ static int purge_listed(struct purge *purge)
 
 /* Purge a stream that the catalog does not list. This happens if a C program wrote the stream
  * directly to the log store, or if it was among the newest streams in a restored backup. Also, a
- * removal below LEVEL_KEY_EXPIRY emptied the catalog, but left the keys and producers. */
+ * removal by version 0.4 emptied the catalog, but left the keys and producers. */
 static int purge_unlisted(void *arg, struct slice stream, const struct stream_head *head)
 {
     struct purge *purge = arg;
@@ -327,8 +321,7 @@ int namespace_remove(struct task *task, struct slice name)
     db_set(txn, db_name(task, NAMESPACE_REMOVED, name), slice_str(VALUE_SET));
     int err = db_commit(txn);
     if (err == 0) err = db_commit(seal_txn(task, purge.catalog, false));
-    if (err == 0 && client_level(task->client) >= LEVEL_APPLICATIONS)
-        err = db_commit(seal_txn(task, db_name(task, SHARED_STREAM, name), true));
+    if (err == 0) err = db_commit(seal_txn(task, db_name(task, SHARED_STREAM, name), true));
     if (err == 0) err = purge_listed(&purge);
     for (unsigned i = 0; i < client_partitions(task->client) && err == 0; i++)
         err = db_changed(task, &(struct client_changed){.part = (part_t)i}, purge_unlisted, &purge);

@@ -9,10 +9,8 @@
 
 #include "chatd/db/db.h"
 #include "chatd/proto/secret.h"
-#include "log/base/level.h"
 
 enum {
-    LEVEL_NAMESPACES = LEVEL_FANOUTS,
     NAMESPACE_BYTES_MAX = 48,
     NAMESPACE_ADDED_TOKENS_MAX = 8,
     NAMESPACE_LABEL_BYTES_MAX = 48,
@@ -32,7 +30,7 @@ struct namespace_token {
 struct namespace
 {
     char name[NAMESPACE_BYTES_MAX + 1];
-    /* Slot 0 has the token from `namespace create` or `rotate`. Release 0.4 knows no others. */
+    /* Slot 0 has the token from `namespace create` or `rotate`. */
     struct namespace_token tokens[1 + NAMESPACE_ADDED_TOKENS_MAX];
     uint64_t quota;          /* In bytes, or 0 if the namespace does not exist. */
     uint64_t key_ttl_ms;     /* How long unused keys and producers are kept, or 0 for no limit. */
@@ -74,15 +72,13 @@ struct namespace_change {
     enum throttle { THROTTLE_UNCHANGED, THROTTLE_ON, THROTTLE_OFF } throttle;
     struct slice token; /* Output: the token that `new_token` requested, in the task's memory. */
 };
-/* Create or update a namespace. Returns ERR_EXISTS if the name to create has ever been used, or
- * ERR_LEVEL if the cluster level is too low for the change. */
+/* Create or update a namespace. Returns ERR_EXISTS if the name to create has ever been used. */
 MUST_CHECK int namespace_change(struct task *task, struct namespace_change *change);
 /* Generate a token, and set token->hash and token->created_ms. Returns the token's text, in the
  * task's memory. */
 struct slice namespace_make_token(struct task *task, struct slice name,
                                   struct namespace_token *token);
-/* Make a generated token valid. Returns ERR_TOO_BIG if all slots are in use, or ERR_LEVEL below
- * LEVEL_APPLICATIONS. */
+/* Make a generated token valid. Returns ERR_TOO_BIG if all slots are in use. */
 MUST_CHECK int namespace_add_token(struct task *task, struct slice name,
                                    const struct namespace_token *token);
 /* Revoke `token`, which points into `namespace`. Also succeeds if it has been revoked meanwhile. */

@@ -263,8 +263,7 @@ static struct slice check_keys(struct args *args, unsigned records_count)
 
 static void copy_keys(struct append *append, const struct value *keys, const struct value *counts)
 {
-    /* Like keep_digest, a transaction with several keys needs LEVEL_KEY_EXPIRY. */
-    unsigned keys_count = append->txn.keep_digest ? (unsigned)value_count(keys) : 1;
+    unsigned keys_count = (unsigned)value_count(keys);
     size_t size = keys_count * (sizeof(struct txn_key) + APP_KEY_PRODUCER_BYTES);
     const struct value *key = NULL, *count = NULL;
     append->keys = mem_alloc(size);
@@ -353,7 +352,7 @@ static void op_append(struct session *session, struct op *op, struct args *args)
         append_free(append);
         return;
     }
-    append->txn = app_append_txn(session->worker->client, &append->parts);
+    append->txn = app_append_txn(&append->parts);
     append->held_bytes = size + append->bytes.len;
     if (arg_array(args, "keys") != NULL)
         copy_keys(append, arg_array(args, "keys"), arg_array(args, "counts"));

@@ -162,7 +162,6 @@ static void feed_ended(void *tenant)
 static int admit(struct rpc *rpc, struct tenant *tenant)
 {
     if (args_failed(rpc->args)) return rpc_refuse(rpc, rpc->args->fault);
-    if (client_level(rpc->task->client) < LEVEL_RECORD_FEEDS) return ERR_LEVEL;
     if (tenant->feeds_count >= FEEDS_MAX)
         return rpc_fail(
             rpc, FAULT_RATE,

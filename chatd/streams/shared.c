@@ -274,6 +274,5 @@ static int try_reset(struct task *task, void *arg)
 
 int shared_reset(struct task *task, struct shared_reset *reset)
 {
-    if (client_level(task->client) < LEVEL_APPLICATIONS) return ERR_LEVEL;
     return RETRY_CONFLICTS(task, try_reset(task, reset));
 }

@@ -131,7 +131,6 @@ static bool admit(struct login *login, int err, struct fault *fault)
     struct slice rows = buf_bytes(&login->request.query.rows);
     (void)fault_set(fault, FAULT_AUTH, WHY_NAMESPACE_TOKEN);
     if (err != 0 && err != ERR_NO_STREAM) *fault = fault_from_err(ERR_NO_LEADER);
-    if (err == ERR_LEVEL) *fault = fault_from_err(err);
     if (err != 0) return false;
     read.tokens[0].hash[0] = '\0';
     for (struct item_view item; next_item(&rows, &item);)

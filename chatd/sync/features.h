@@ -8,12 +8,11 @@
 
 #include "chatd/rpc/ops.h"
 
+struct front;
+
 /* Append the names of the operations that are announced unconditionally, as JSON array items. */
 void features_of_operations(const struct op_row rows[], size_t count, struct buf *out);
 /* Append the complete `feat` array. */
-void features_write(const struct worker *worker, struct buf *out);
-/* Return the cluster level that features_write assumes. Until the level is known, that is the
- * highest one, so the caller must check it again before it serves a request. */
-unsigned features_level(const struct worker *worker);
+void features_write(const struct front *front, struct buf *out);
 
 #endif /* CHATD_SYNC_FEATURES_H_ */

@@ -20,7 +20,6 @@
 #include "chatd/db/message_ref.h"
 #include "chatd/sync/reaction_list.h"
 #include "chatd/sync/recent_chats.h"
-#include "log/base/level.h"
 
 enum {
     PAGE_MAX = 50,
@@ -417,8 +416,6 @@ static int op_activity(struct rpc *rpc)
         return rpc_bad_field(rpc, "kinds", "cannot combine reaction with another kind");
     if (!message_cursor_read(rpc->task, arg_text(rpc->args, "from"), &activity->cursor))
         return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
-    if (client_level(rpc->task->client) < (reactions ? LEVEL_REACTION_TAGS : LEVEL_THREAD_READS))
-        return ERR_LEVEL;
 
     struct recent_chat only = {.chat = arg_text(rpc->args, "c"), .time_ms = INT64_MAX};
     struct recent_chat *chats = &only;
@@ -438,13 +435,12 @@ const struct op_row ACTIVITY_OPS[] = {
      .flags = OP_LARGE | OP_COMPRESS,
      .does = "Lists the messages that mention the user, and the replies in threads that the user "
              "follows, the latest first. See [Activity](PROTOCOL.md#activity) for how far back "
-             "the list goes. Requires cluster level 6.",
+             "the list goes.",
      .fields = FIELDS(
          OPTIONAL("c", CHAT, "only the messages of this chat"),
          OPTIONAL("kinds", CHOICES,
                   "any of `mention` and `reply`; default: both. Or only `reaction`: "
-                  "the user's messages that others have reacted to, which requires "
-                  "cluster level 14",
+                  "the user's messages that others have reacted to",
                   CHOICES(KIND_NAMES), .absent = 1 << KIND_MENTION | 1 << KIND_REPLY),
          OPTIONAL("since", INT, "only the messages or reactions after this time, in ms since 1970"),
          OPTIONAL("per_thread", BOOL,

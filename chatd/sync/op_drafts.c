@@ -41,7 +41,6 @@ static struct slice drafts_stream(struct rpc *rpc)
 
 static int read_rows(struct rpc *rpc, struct slice *rows)
 {
-    if (client_level(rpc->task->client) < LEVEL_DRAFTS) return ERR_LEVEL;
     return db_list(rpc->task, drafts_stream(rpc), slice_str(""), DRAFTS_MAX + OTHER_ROWS_MAX, rows);
 }
 
@@ -194,7 +193,6 @@ static int op_draft_set(struct rpc *rpc)
     struct slice text = arg_text(rpc->args, "text");
     struct buf *quoted = task_buf(rpc->task);
     uint64_t version = 0;
-    if (client_level(rpc->task->client) < LEVEL_DRAFTS) return ERR_LEVEL;
     out_string(quoted, text);
     if (quoted->len > TEXT_BYTES_MAX)
         return rpc_bad_field(rpc, "text", "must have at most 16,000 bytes as a JSON string");
@@ -225,8 +223,7 @@ const struct op_row DRAFT_OPS[] = {
      .does = "Stores or deletes the user's [draft](PROTOCOL.md#drafts) for a chat or thread. Fails "
              "with 409 `VER` if the stored draft has another version, with 403 `ENCRYPTED` in an "
              "encrypted chat, and with 429 `QUOTA` beyond 100 drafts or 128 KiB. Deleting works in "
-             "any chat, even one that the user has left. The user's devices get a `me` push. "
-             "Requires cluster level 14.",
+             "any chat, even one that the user has left. The user's devices get a `me` push.",
      .fields = FIELDS(
          REQUIRED("c", CHAT, "the chat"), OPTIONAL("th", SEQ, "for a reply: the thread's root"),
          REQUIRED("key", STRING,
@@ -246,8 +243,7 @@ const struct op_row DRAFT_OPS[] = {
      .guards = GUARD_READ_ONLY,
      .run = op_drafts,
      .flags = OP_LARGE,
-     .does = "Lists the user's drafts, including those for chats that the user has left. Requires "
-             "cluster level 14.",
+     .does = "Lists the user's drafts, including those for chats that the user has left.",
      .fields = NO_FIELDS,
      .answers = FIELDS(ALWAYS("ver", "int", "the list has all changes up to this version"),
                        ALWAYS("drafts", "draft[]", "all of them, in no particular order")),

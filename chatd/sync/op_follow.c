@@ -7,7 +7,6 @@
 #include "chatd/rpc/rpc.h"
 #include "chatd/sync/op_follow.h"
 #include "chatd/worker.h"
-#include "log/base/level.h"
 
 static void out_marks(struct buf *out, struct room *room, struct slice viewer, seq_t thread)
 {
@@ -375,7 +374,7 @@ static void mark_loaded(struct room_waiter *waiter, int err)
     }
     struct client *client = reading->call.worker->client;
     const struct person *person = seat->session->person;
-    if (person->loaded || marking->receipt.read == 0 || client_level(client) < LEVEL_WORKPLACE) {
+    if (person->loaded || marking->receipt.read == 0) {
         mark_prepare(marking, seat, person->privacy.receipts_off);
         return;
     }

@@ -44,7 +44,6 @@ struct hello {
     int64_t expires_ms;   /* The token. */
     struct buf iv;        /* As given. */
     uint64_t epoch;       /* By which pos and iv were judged. */
-    unsigned level;       /* The level whose features were announced; 0 before the response. */
     size_t pending_count; /* Questions without an answer. */
     size_t chats_count;
     char producer[PRODUCER_BYTES_MAX], key[CHAT_KEY_BYTES];
@@ -145,15 +144,13 @@ static uint64_t epoch_of(const struct session *session, uint64_t said)
     return said != 0 ? said : 1;
 }
 
-/* Ends a hello whose session is gone, or whose epoch or features turn out to be wrong now that the
- * cluster is reachable. The client then reconnects and gets the right ones. */
+/* Ends a hello whose session is gone, or whose epoch turns out to be wrong now that the cluster is
+ * reachable. The client then reconnects and gets the right one. */
 static bool hello_abandon(struct hello *hello)
 {
     const struct session *session = hello->call.session;
     if (session != NULL) {
-        if (epoch_of(session, hello->epoch) == hello->epoch &&
-            hello->level <= features_level(session->worker))
-            return false;
+        if (epoch_of(session, hello->epoch) == hello->epoch) return false;
         struct fault fault = fault_from_err(ERR_NO_LEADER);
         hello_refuse(&hello->call, &fault, CLOSE_AWAY);
     }
@@ -182,11 +179,9 @@ static void hello_answer(struct hello *hello)
     out_alt(hello, session, &ok);
     out_key_uint(&ok, "back_ms", SESSION_BACK_MS);
     out_limits(front, &ok);
-    const char *encryption = org_encryption(session->worker);
-    if (encryption != NULL) out_key_string(&ok, "encryption", slice_str(encryption));
+    out_key_string(&ok, "encryption", slice_str(org_encryption(session->worker)));
     out_key(&ok, "feat");
-    features_write(session->worker, &ok);
-    hello->level = features_level(session->worker);
+    features_write(front, &ok);
     out_object_end(&ok);
     call_ok(&hello->call, &ok);
     if (hello->admitted) {
@@ -586,10 +581,10 @@ const struct op_row HELLO_OPS[] = {
                 "after losing the connection, reconnect after a random delay of up to this many "
                 "milliseconds"),
          ALWAYS("lim", "limits", "the server's limits"),
-         MAYBE("encryption", "string",
-               "the organization's policy for [end-to-end encryption](ENCRYPTION.md): `off`, "
-               "`allowed` or `default`. Missing if the cluster does not support it. A front-end "
-               "that has just started may say `unknown`, and then sends the push `encryption`"),
+         ALWAYS("encryption", "string",
+                "the organization's policy for [end-to-end encryption](ENCRYPTION.md): `off`, "
+                "`allowed` or `default`. A front-end that has just started may say "
+                "`unknown`, and then sends the push `encryption`"),
          ALWAYS("feat", "string[]",
                 "the optional features that this server supports. A feature can be "
                 "an event kind for `send`, an operation, a role or a setting")),

@@ -630,6 +630,6 @@ const struct op_row INBOX_OPS[] = {
                "\"unread\":0,\"ment\":0,\"mentions\":0,\"threads\":0,\"recv\":1,"
                "\n           "
                "\"read\":1,\"mute\":true,\"pin\":false,\"hide\":false,\"unseen\":false}],\"gone\":["
-               "],\"iv\":\"2.7\",\"more\":false}"},
+               "],\"iv\":\"3.7\",\"more\":false}"},
     {0},
 };

@@ -5,7 +5,6 @@
 #include "chatd/chat/chat_prefs.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/rpc/rpc.h"
-#include "log/base/level.h"
 
 /* Copy the preferences that the request specifies from `want` to `prefs`. */
 static void merge(const struct args *args, const struct chat_prefs *want, struct chat_prefs *prefs)
@@ -68,9 +67,6 @@ static int read_fields(struct rpc *rpc, struct chat_prefs *want)
         return rpc_bad_field(rpc, "mute", "must be true, false, or the time when the mute expires");
     if (want->unread_from != 0 && !want->unseen)
         return rpc_bad_field(rpc, "unread_from", "is allowed only if unseen is true");
-    if ((want->unread_from != 0 || want->section != 0) &&
-        client_level(rpc->task->client) < LEVEL_WORKPLACE)
-        return ERR_LEVEL;
     for (const struct field *field = rpc->op->fields; field->name != NULL; field++)
         if (field->presence == ARG_OPTIONAL && arg_given(args, field->name)) return 0;
     return rpc_bad_field(rpc, "mute", "or rule, pin, hide or unseen must be given");
@@ -141,15 +137,13 @@ const struct op_row MINE_OPS[] = {
                   "that the user follows"),
          OPTIONAL("unseen", BOOL,
                   "mark the chat as unread until the user's read position next advances"),
-         OPTIONAL("unread_from", SEQ,
-                  "with `unseen`: the first message to show as unread. Requires cluster level 9",
+         OPTIONAL("unread_from", SEQ, "with `unseen`: the first message to show as unread",
                   .min = 1),
          OPTIONAL("section", INT,
-                  "the `id` of the chat's sidebar section (see `me.prefs`), or 0 for none. "
-                  "Requires cluster level 9",
+                  "the `id` of the chat's sidebar section (see `me.prefs`), or 0 for none",
                   .max = SECTION_ID_MAX)),
      .answers = FIELDS(ALWAYS("iv", "string", "the last `iv` that `inbox` returned")),
      .example = "{\"c\":\"<CHAT>\",\"mute\":true}",
-     .answer = "{\"iv\":\"2.7\"}"},
+     .answer = "{\"iv\":\"3.7\"}"},
     {0},
 };

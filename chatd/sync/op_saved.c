@@ -13,7 +13,6 @@
 #include "chatd/db/message_ref.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     SAVED_MAX = 1000, /* Saved messages per user; few enough for a single read. */
@@ -148,7 +147,6 @@ static int op_saved_set(struct rpc *rpc)
 {
     struct message_ref ref = {.chat = arg_text(rpc->args, "c"),
                               .seq = (seq_t)arg_number(rpc->args, "s")};
-    if (client_level(rpc->task->client) < LEVEL_WORKPLACE) return ERR_LEVEL;
     struct slice key = task_format(rpc->task, SAVED_MESSAGE "%.*s/%llu", (int)ref.chat.len,
                                    (const char *)ref.chat.data, (unsigned long long)ref.seq);
     int err = arg_flag(rpc->args, "saved") ? add(rpc, &ref, key) : change(rpc, key, slice_str(""));
@@ -163,7 +161,7 @@ const struct op_row SAVED_OPS[] = {
      .allow = ALLOW_MEMBERS,
      .does = "Saves a message for later, or removes it from the user's saved messages. A user can "
              "save up to 1,000. Removing works even if the message was deleted or the user has "
-             "left its chat. The user's devices get a `me` push. Requires cluster level 9.",
+             "left its chat. The user's devices get a `me` push.",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the message", .min = 1),
                       REQUIRED("saved", BOOL, "`true` to save the message, `false` to remove it")),
      .answers = NO_FIELDS,

@@ -264,12 +264,8 @@ static void start_passes(struct env_timer *timer)
 static bool is_assigned(const struct shard *shard)
 {
     const struct worker *worker = shard->job->worker;
-    unsigned level = client_level(worker->client);
-    /* Leave no shard to a front-end of version 0.4 once there may be series. */
-    uint32_t skills = SKILL_TIMERS | (level >= LEVEL_SERIES ? SKILL_SERIES : 0);
-    return !worker->stop.under_way && level >= LEVEL_TIMERS &&
-           assignment_role(worker->jobs.assignment, shard->watch.stream, skills) ==
-               ASSIGNED_PRIMARY;
+    return !worker->stop.under_way &&
+           assignment_role(worker->jobs.assignment, shard->watch.stream, 0) == ASSIGNED_PRIMARY;
 }
 
 static void tick(struct env_timer *timer)

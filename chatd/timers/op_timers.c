@@ -24,7 +24,6 @@ static int try_with_timers(struct rpc *rpc, int (*attempt)(struct rpc *rpc, stru
 /* Call `attempt` with the user's current timers, and retry if it returns ERR_REJECTED. */
 static int with_timers(struct rpc *rpc, int (*attempt)(struct rpc *rpc, struct timers *timers))
 {
-    if (client_level(rpc->task->client) < LEVEL_TIMERS) return ERR_LEVEL;
     return RETRY_CONFLICTS(rpc->task, try_with_timers(rpc, attempt));
 }
 
@@ -62,7 +61,7 @@ static int read_repeat(struct rpc *rpc, struct timer *timer)
     if (!timer_repeats(timer)) return 0;
     if (arg_number(rpc->args, "at") > RECURRENCE_TIME_MS_MAX)
         return rpc_bad_field(rpc, "at", "must be before the year 10000 if the timer repeats");
-    return client_level(rpc->task->client) < LEVEL_SERIES ? ERR_LEVEL : 0;
+    return 0;
 }
 
 /* `timer` may be one of `timers`. */
@@ -291,8 +290,7 @@ const struct op_row TIMER_OPS[] = {
      .run = op_timer_remind,
      .does = "Sets a [reminder](PROTOCOL.md#reminders-and-scheduled-messages), which arrives as a "
              "direct message from `" REMINDER_BOT
-             "`. A user can have 100 timers, of which 50 can repeat. Requires "
-             "cluster level 10.",
+             "`. A user can have 100 timers, of which 50 can repeat.",
      .fields = FIELDS(NEW_ID, FIRE_AT,
                       REQUIRED("text", STRING, "the text of that message", .max = TEXT_BYTES_MAX),
                       REPEAT),
@@ -305,7 +303,7 @@ const struct op_row TIMER_OPS[] = {
      .allow = ALLOW_WRITERS,
      .flags = OP_SPEAKS,
      .does = "[Schedules a message](PROTOCOL.md#reminders-and-scheduled-messages). The chat must "
-             "exist, and must not be encrypted. Requires cluster level 10.",
+             "exist, and must not be encrypted.",
      .fields = FIELDS(NEW_ID, FIRE_AT, REQUIRED("c", CHAT, "the chat"),
                       REQUIRED("b", OBJECT, "the body", .max = VALUE_BYTES_MAX),
                       OPTIONAL("th", SEQ, "the root message of the thread to reply in", .min = 1),

@@ -48,7 +48,7 @@ static int check_first_names(struct task *task, struct slice plain)
 {
     char memory[DIRECTORY_KEY_BYTES];
     struct words words;
-    directory_words(task->client, plain, &words);
+    words_normalized(plain, &words);
     struct slice prefix = directory_prefix(memory, words.count > 0 ? words.at[0] : slice_str(""));
     words_free(&words);
     struct db_scan *scan =

@@ -69,12 +69,9 @@ static int set_members(struct rpc *rpc, struct user_group *group, bool first, bo
             users[kept++] = given[i];
     group->users = users;
     group->users_count = kept;
-    _Static_assert(USER_GROUP_MEMBERS_MAX == 1000 && USER_GROUP_INLINE_MAX == 50, "see below");
+    _Static_assert(USER_GROUP_MEMBERS_MAX == 1000, "see below");
     if (kept > USER_GROUP_MEMBERS_MAX)
         return rpc_bad_field(rpc, field, "would give the group more than 1000 members");
-    if (kept > user_group_members_max(rpc->task))
-        return rpc_bad_field(rpc, field,
-                             "cannot make a group of more than 50 until the upgrade is finalized");
     return 0;
 }
 
@@ -103,9 +100,6 @@ static int try_set(struct rpc *rpc, bool first, bool erased[])
 
 static int op_set(struct rpc *rpc)
 {
-    if (client_level(rpc->task->client) < LEVEL_USER_GROUPS)
-        return rpc_fail(rpc, FAULT_OP,
-                        "user groups are not available until the upgrade is finalized");
     bool erased[2 * FIELD_USERS_MAX] = {0};
     unsigned attempt = 0;
     return RETRY_CONFLICTS(rpc->task, try_set(rpc, attempt++ == 0, erased));
@@ -267,15 +261,13 @@ const struct op_row USERGROUP_OPS[] = {
      .flags = OP_ORG_ADMIN,
      .does =
          "Creates or changes a [user group](../admin/docs/user-groups.md). Fields that are left "
-         "out keep their values. Only for administrators of the organization. Requires cluster "
-         "level 10.",
+         "out keep their values. Only for administrators of the organization.",
      .fields = FIELDS(
          HANDLE, OPTIONAL("about", STRING, "a description", .max = USER_GROUP_ABOUT_BYTES_MAX),
          OPTIONAL("users", USERS, "all its members; erased users are ignored",
                   .max = FIELD_USERS_MAX),
          OPTIONAL("add", USERS,
-                  "members to add to `users`, or else to the current ones. A group can have 1,000, "
-                  "or 50 below cluster level 14",
+                  "members to add to `users`, or else to the current ones. A group can have 1,000",
                   .max = FIELD_USERS_MAX),
          OPTIONAL(
              "ldap", STRING,
@@ -343,9 +335,7 @@ const struct op_row USERGROUP_OPS[] = {
          ALWAYS("groups", "string[]", "the handles of the groups in `ment` that exist"),
          ALWAYS("users", "user[]", "their members who would be mentioned"),
          ALWAYS("outside", "user[]", "up to 50 who are not in the chat"),
-         ALWAYS("skipped", "user[]",
-                "those who cannot open the thread. Below cluster level 14, also those who exceed "
-                "the limit for one message"),
+         ALWAYS("skipped", "user[]", "those who cannot open the thread"),
          ALWAYS("others", "int",
                 "how many more would be missed: users whom the caller may not see, and the rest of "
                 "a directory group that is too large")),

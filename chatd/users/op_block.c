@@ -6,14 +6,8 @@
 #include "chatd/db/conflicts.h"
 #include "chatd/live/block.h"
 #include "chatd/rpc/rpc.h"
-#include "log/base/level.h"
 
-enum {
-    /* When a user's stream exceeds this many records, it is trimmed to RECORDS_KEPT. */
-    RECORDS_MAX = 1000,
-    RECORDS_KEPT = 100,
-    LIST_ROWS_MAX = 4000,
-};
+enum { LIST_ROWS_MAX = 4000 };
 
 /* Refuse a new block if the list is full. If this function reads the list, it also refreshes *head,
  * the head of the user's stream. */
@@ -54,11 +48,9 @@ static int write_list(struct rpc *rpc, struct slice user, bool block, seq_t *seq
     } else {
         db_drop(txn, key);
     }
+    /* The outbox job trims the records once it has seen them. */
     db_append(txn,
               (struct txn_record){.kind = block ? USER_BLOCKED : USER_UNBLOCKED, .payload = user});
-    /* From LEVEL_OUTBOX on, the outbox job trims the records once it has seen them. */
-    if (head.last > RECORDS_MAX && client_level(rpc->task->client) < LEVEL_OUTBOX)
-        txn->txn.trim = head.last - RECORDS_KEPT;
     err = db_commit(txn);
     *seq = txn->outcome.last;
     return err;

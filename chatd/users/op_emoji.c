@@ -17,11 +17,8 @@
 enum { IMAGES_MAX = 8, IMAGES_BYTES_MAX = IMAGES_MAX * PHOTO_BYTES_MAX };
 _Static_assert((int)CUSTOM_EMOJI_BYTES_MAX <= IMAGES_BYTES_MAX, "every response has an image");
 
-static int check_change(struct rpc *rpc, struct slice name)
+static int check_name(struct rpc *rpc, struct slice name)
 {
-    if (client_level(rpc->task->client) < LEVEL_CUSTOM_EMOJI)
-        return rpc_fail(rpc, FAULT_OP,
-                        "custom emoji are not available until the upgrade is finalized");
     return custom_emoji_name_valid(name) ? 0 : rpc_bad_field(rpc, "name", "must be " NAME_RULE);
 }
 
@@ -53,17 +50,12 @@ static int op_add(struct rpc *rpc)
                     (int)name.len, (const char *)name.data);
     struct buf *image = task_buf(rpc->task);
     bool more = arg_flag(rpc->args, "more");
-    int err = check_change(rpc, name);
+    int err = check_name(rpc, name);
     if (err != 0) return err;
     if (custom_emoji_name_reserved(name))
         return rpc_fail(rpc, FAULT_TAKEN, "a standard emoji has this name: choose another");
     err = read_image(rpc, owner, image);
     if (err != 0) return err;
-    if (client_level(rpc->task->client) <
-        (more ? LEVEL_LARGE_EMOJI : custom_emoji_level(name, image->len)))
-        return rpc_fail(rpc, FAULT_OP,
-                        "until the upgrade is finalized, a custom emoji needs an ASCII name and "
-                        "an image of at most 45,000 bytes");
     if (more) {
         rpc_audit_waive(rpc);
         return custom_emoji_upload_write(rpc->task, owner, buf_bytes(image));
@@ -82,7 +74,7 @@ static int op_add(struct rpc *rpc)
 static int op_remove(struct rpc *rpc)
 {
     struct slice name = arg_text(rpc->args, "name");
-    int err = check_change(rpc, name);
+    int err = check_name(rpc, name);
     if (err == 0) err = rpc_audit(rpc, slice_str(""), name);
     if (err == 0) err = custom_emoji_remove(rpc->task, name);
     return err != 0 ? err : custom_emoji_publish(rpc->task);
@@ -130,24 +122,20 @@ static void write_image(struct rpc *rpc, struct slice name, struct slice image)
     buf_free(&data);
 }
 
-/* Write the images that fit into a response, and the names of the others. Small images always fit,
- * because the clients of version 0.4 ignore `omitted`, and ask again only after a reload. */
+/* Write the images that fit into a response, and the names of the others. */
 static void write_images(struct rpc *rpc, const struct slice names[], const struct slice images[],
                          size_t count)
 {
     struct buf *omitted = task_buf(rpc->task);
     size_t left_bytes = IMAGES_BYTES_MAX;
-    for (size_t i = 0; i < count; i++)
-        if (images[i].len <= PHOTO_BYTES_MAX) left_bytes -= images[i].len;
     out_key(rpc->reply, "emoji");
     out_array(rpc->reply);
     out_array(omitted);
     for (size_t i = 0; i < count; i++) {
-        size_t bytes = images[i].len > PHOTO_BYTES_MAX ? images[i].len : 0;
-        if (bytes > left_bytes) {
+        if (images[i].len > left_bytes) {
             out_string(omitted, names[i]);
         } else if (images[i].len > 0) {
-            left_bytes -= bytes;
+            left_bytes -= images[i].len;
             write_image(rpc, names[i], images[i]);
         }
     }
@@ -187,8 +175,7 @@ const struct op_row EMOJI_OPS[] = {
      .does =
          "Adds a [custom emoji](PROTOCOL.md#custom-emoji). Fails with 409 `TAKEN` if a standard "
          "emoji or another image has the name, and with 429 `QUOTA` if there are 500 already. "
-         "Only for administrators of the organization. Requires cluster level 10, or level 14 for "
-         "`more` and for a name that is not ASCII.",
+         "Only for administrators of the organization.",
      .fields = FIELDS(
          NAME,
          REQUIRED("data", STRING,
@@ -219,9 +206,9 @@ const struct op_row EMOJI_OPS[] = {
      .flags = OP_LARGE,
      .does = "Returns custom emoji with their images.",
      .fields = FIELDS(REQUIRED("names", CUSTOM("string[]"), "their names", .max = IMAGES_MAX)),
-     .answers = FIELDS(ALWAYS("emoji", "emoji[]", "those that exist and fit into the response"),
-                       ALWAYS("omitted", "string[]",
-                              "the names of large images that did not fit: request them again")),
+     .answers = FIELDS(
+         ALWAYS("emoji", "emoji[]", "those that exist and fit into the response"),
+         ALWAYS("omitted", "string[]", "the names of images that did not fit: request them again")),
      .example = "{\"names\":[\"ship-it\"]}",
      .answer = "{\"emoji\":[{\"name\":\"ship-it\",\"hash\":\"" EXAMPLE_HASH
                "\",\"mime\":\"image/webp\",\"data\":\"" EXAMPLE_IMAGE "\"}],\"omitted\":[]}"},
@@ -230,8 +217,7 @@ const struct op_row EMOJI_OPS[] = {
      .run = op_remove,
      .flags = OP_ORG_ADMIN,
      .pool = POOL_EMOJI,
-     .does = "Removes a custom emoji, if it exists. Only for administrators of the organization. "
-             "Requires cluster level 10.",
+     .does = "Removes a custom emoji, if it exists. Only for administrators of the organization.",
      .fields = FIELDS(NAME),
      .answers = NO_FIELDS,
      .example = "{\"name\":\"ship-it\"}",

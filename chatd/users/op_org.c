@@ -2,7 +2,6 @@
 #include "chatd/db/org_profile.h"
 #include "chatd/db/photo.h"
 #include "chatd/rpc/rpc.h"
-#include "log/base/level.h"
 
 static int reply_org(struct rpc *rpc, bool with_channels)
 {
@@ -48,9 +47,6 @@ static int read_change(struct rpc *rpc, struct org_change *change)
     if (!change->has_name && !change->has_logo && !change->has_channels &&
         !change->has_meeting_link)
         return rpc_bad_field(rpc, "name", "or another field must be given");
-    if (change->has_meeting_link && client_level(rpc->task->client) < LEVEL_MEETING_LINK)
-        return rpc_bad_field(rpc, "meeting_link",
-                             "is not available until the upgrade is finalized");
     if (change->meeting_link.len > 0 && !meeting_link_valid(change->meeting_link))
         return rpc_bad_field(rpc, "meeting_link", "must be " MEETING_LINK_FORMAT);
     if (!photo_decode(rpc->task, arg_text(rpc->args, "logo"), &change->logo))
@@ -65,8 +61,6 @@ static int op_org_set(struct rpc *rpc)
 {
     struct org_change change;
     struct slice invalid;
-    if (client_level(rpc->task->client) < LEVEL_WORKPLACE)
-        return rpc_fail(rpc, FAULT_OP, "org.set is not available until the upgrade is finalized");
     int err = read_change(rpc, &change);
     if (err != 0) return err;
     err = org_change_check(rpc->task, &change, &invalid);
@@ -102,8 +96,7 @@ const struct op_row ORG_OPS[] = {
          OPTIONAL("channels", CUSTOM("chat[]"),
                   "the open groups that new members join. Existing members are not added",
                   .max = ORG_CHANNELS_MAX),
-         OPTIONAL("meeting_link", STRING, MEETING_LINK_FORMAT ". Requires cluster level 14",
-                  .max = MEETING_LINK_BYTES_MAX)),
+         OPTIONAL("meeting_link", STRING, MEETING_LINK_FORMAT, .max = MEETING_LINK_BYTES_MAX)),
      .answers = ORG_FIELDS,
      .example = "{\"name\":\"Acme\",\"channels\":[]}",
      .answer = "{\"name\":\"Acme\",\"channels\":[]}"},

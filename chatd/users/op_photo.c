@@ -1,14 +1,11 @@
 /* chatd/users/op_photo.c -- me.photo uploads a profile photo, and GET /v1/photo/ serves it. */
 #include "chatd/db/photo.h"
 #include "chatd/rpc/rpc.h"
-#include "log/base/level.h"
 
 static int op_me_photo(struct rpc *rpc)
 {
     struct slice image, path;
     uint64_t version;
-    if (client_level(rpc->task->client) < LEVEL_WORKPLACE)
-        return rpc_fail(rpc, FAULT_OP, "photos cannot be uploaded until the upgrade is finalized");
     if (!photo_decode(rpc->task, arg_text(rpc->args, "data"), &image))
         return rpc_bad_field(rpc, "data", "must be " PHOTO_FORMATS ", in base64");
     int err = photo_store(rpc->task, rpc->user_stream, image, &path, &version);

@@ -138,11 +138,9 @@ static int op_me_set(struct rpc *rpc)
         db_set_or_drop(txn, slice_str(USER_QUIET),
                        dnd_ms > 0 ? task_format(task, "%lld", dnd_ms) : slice_str(""));
     long long until_ms = arg_number(rpc->args, "status_until");
-    bool has_timers = client_level(task->client) >= LEVEL_TIMERS;
-    if (until_ms > 0 && !has_timers) return ERR_LEVEL;
     if (until_ms > 0 && arg_text(rpc->args, "status").len == 0)
         return rpc_bad_field(rpc, "status_until", "must be given together with a status");
-    if (has_timers && arg_given(rpc->args, "status"))
+    if (arg_given(rpc->args, "status"))
         db_set_or_drop(txn, slice_str(USER_STATUS_UNTIL),
                        until_ms > 0 ? task_format(task, "%lld", until_ms) : slice_str(""));
     if (txn->txn.sets_count == 0)
@@ -191,8 +189,7 @@ const struct op_row PROFILE_OPS[] = {
          OPTIONAL("title", STRING, "a job title", .max = 256),
          OPTIONAL("avatar", STRING, "the URL of a profile photo, `https://...`", .max = 2048),
          OPTIONAL("status", STRING, "any text", .max = 512),
-         OPTIONAL("status_until", TIME,
-                  "with `status`: when it expires; by default never. Requires cluster level 10"),
+         OPTIONAL("status_until", TIME, "with `status`: when it expires; by default never"),
          OPTIONAL("tz", STRING, "a time zone, such as `Europe/London`", .max = 64),
          OPTIONAL("dnd", TIME, "turn on Do Not Disturb until this time; 0 turns it off")),
      .answers = FIELDS(ALWAYS("ver", "int", "the version of the profile")),

@@ -193,7 +193,7 @@ parley_test(room_test unit parley_chat
   chat/room_test.c)
 target_link_libraries(room_test PRIVATE parley_sim)
 # The operations also link the HTTP routes, and with them the real connection. The test's comes first.
-target_link_options(room_test PRIVATE LINKER:--allow-multiple-definition)
+target_link_options(room_test PRIVATE LINKER:--allow-multiple-definition,--wrap=summary_create)
 parley_test(response_test unit parley_chat
   opensearch/response_test.c)
 parley_fuzz(response_fuzz parley_chat 3000
@@ -486,13 +486,13 @@ virtual_test(reaction_list_test parley_chat
   lib/people.c
   timing/reaction_list_test.c
   timing/scene.c)
-target_link_options(reaction_list_test PRIVATE LINKER:--wrap=client_level,--wrap=client_query)
+target_link_options(reaction_list_test PRIVATE LINKER:--wrap=client_query)
 virtual_test(unread_test parley_chat
   lib/browser.c
   lib/people.c
   timing/scene.c
   timing/unread_test.c)
-target_link_options(unread_test PRIVATE LINKER:--wrap=client_level,--wrap=client_query)
+target_link_options(unread_test PRIVATE LINKER:--wrap=client_query)
 virtual_test(propagation_test parley_chat
   lib/browser.c
   lib/people.c
@@ -524,7 +524,6 @@ virtual_test(group_mentions_test parley_chat
   lib/people.c
   timing/group_mentions_test.c
   timing/scene.c)
-target_link_options(group_mentions_test PRIVATE LINKER:--wrap=client_level)
 virtual_test(pins_test parley_chat
   lib/browser.c
   lib/people.c
@@ -542,7 +541,7 @@ virtual_test(stream_lifetime_test parley_chat
   lib/browser.c
   lib/people.c
   streams/stream_lifetime_test.c)
-target_link_options(stream_lifetime_test PRIVATE LINKER:--wrap=client_level,--wrap=db_expiry_ms)
+target_link_options(stream_lifetime_test PRIVATE LINKER:--wrap=db_expiry_ms)
 virtual_test(streams_test parley_chat
   lib/browser.c
   lib/people.c
@@ -552,7 +551,7 @@ virtual_test(unknown_test parley_chat
   lib/browser.c
   lib/people.c
   rpc/unknown_test.c)
-target_link_options(unknown_test PRIVATE LINKER:--wrap=client_level,--wrap=client_cluster)
+target_link_options(unknown_test PRIVATE LINKER:--wrap=client_cluster)
 virtual_test(timers_test parley_chat
   lib/browser.c
   lib/people.c
@@ -565,7 +564,7 @@ virtual_test(repeating_test parley_chat
   lib/people.c
   timing/repeating_test.c
   timing/scene.c)
-target_link_options(repeating_test PRIVATE LINKER:--wrap=client_level,--wrap=db_commit)
+target_link_options(repeating_test PRIVATE LINKER:--wrap=db_commit)
 
 # These tests are in JavaScript, and run on real processes.
 web_tests(process sanitized bots/approvals bots/bolt limits/waiting live/permit)

@@ -16,7 +16,6 @@
 #include "chatd/db/life_cycle/life_cycle.h"
 #include "chatd/db/user_groups.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     /* The most attributes per transaction. Each takes one version check and one write. */
@@ -206,9 +205,7 @@ int purge_due_streams(struct task *task, unsigned *count)
     *count = 0;
     int err = db_head(task, slice_str(CLUSTER_STREAM), &cluster);
     /* The first round is due an hour after the cluster was created. */
-    if (err != 0 || client_level(task->client) < LEVEL_LIFE_CYCLE ||
-        llabs(env_wall_ms(task->env) - cluster.time_ms) < ROUND_MS)
-        return err;
+    if (err != 0 || llabs(env_wall_ms(task->env) - cluster.time_ms) < ROUND_MS) return err;
     err = db_list(task, slice_str(PURGE_STREAM), slice_str(""), PARTITIONS_MAX, &rounds);
     if (err != 0) return err;
     for (unsigned part = 0; part < client_partitions(task->client); part++) {

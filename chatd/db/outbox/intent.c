@@ -1,8 +1,6 @@
 /* chatd/db/outbox/intent.c -- see intent.h. */
 #include "chatd/db/outbox/intent.h"
 
-#include "log/base/level.h"
-
 struct slice intent_key(struct task *task, const struct intent *intent)
 {
     return db_name(task, task_format(task, INTENT_KEY "%s/", intent->kind->name).data,
@@ -11,7 +9,6 @@ struct slice intent_key(struct task *task, const struct intent *intent)
 
 void intent_record(struct db_txn *txn, struct intent intent)
 {
-    if (client_level(txn->task->client) < LEVEL_OUTBOX) return;
     CHECK(chat_parse(txn->txn.stream, NULL, NULL) == CHAT_INVALID);
     struct slice key = intent_key(txn->task, &intent);
     db_set(txn, key, intent.value);

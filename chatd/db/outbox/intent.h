@@ -9,7 +9,6 @@
  * the same kind and subject, so its handler must do the work of both.
  *
  * Chats store no intents, because all their records are events. There, the event is the intent.
- * Below LEVEL_OUTBOX, nothing is stored, and only the request runs the handler.
  *
  * Thread: the task's. Errors: those of chatd/db/db.h. Format: log/FORMAT.md, chapter Outbox.
  * Tests: interruption_test, outbox_test. */

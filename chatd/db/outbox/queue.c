@@ -3,7 +3,6 @@
 
 #include "chatd/db/conflicts.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum { GRACE_MS = 5000 };
 
@@ -83,6 +82,5 @@ struct slice outbox_key(struct task *task, const struct intent *intent)
 
 int outbox_enqueue(struct task *task, const struct intent *intent)
 {
-    if (client_level(task->client) < LEVEL_OUTBOX) return 0;
     return RETRY_CONFLICTS(task, try_enqueue(task, intent, outbox_key(task, intent)));
 }

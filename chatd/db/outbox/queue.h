@@ -24,7 +24,7 @@ struct outbox_entry {
 /* Return how long a queued intent of this kind waits for its first attempt. */
 uint32_t outbox_grace_ms(const struct intent_kind *kind);
 /* Queue an intent. A change whose deciding transaction can neither store an intent nor append a
- * suitable event calls this beforehand. Does nothing below LEVEL_OUTBOX. */
+ * suitable event calls this beforehand. */
 MUST_CHECK int outbox_enqueue(struct task *task, const struct intent *intent);
 
 /* Return the intent's key in the queue, in the task's memory. */

@@ -46,16 +46,6 @@ class GroupDm(GroupDmCase):
         bob.do("chat.kick", c=chat, users=[bot.id])
         self.assertEqual(set(roles(ann, chat)), {ann.id, bob.id})
 
-    def test_a_client_of_0_3_gets_the_role_that_it_needs_to_encrypt_by_default(self):
-        ann, bob = people(2)
-        helper("org", "encrypt", "default")
-        chat = self.start(ann, bob)
-        until(lambda: ann.ask("chat.get", c=chat)["role"] == "owner")
-        self.assert_refused(ann, chat, "chat.set", {"settings": PUBLIC})
-        bob.send(chat, "secret")
-        self.assert_equals(chat, ann, bob)
-        helper("org", "encrypt", "allowed")
-
     def test_it_has_at_most_nine_members(self):
         ann, bob = people(2)
         chat = self.start(ann, bob)

@@ -8,12 +8,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/groups/change.h"
+#include "chatd/chat/summary.h"
 #include "chatd/live/participant.h"
 #include "chatd/operations.h"
 #include "chatd/worker.h"
 #include "jepsen/sim/world.h"
-#include "log/base/level.h"
 
 static struct world *world;
 static const struct front_config config; /* No limits. */
@@ -200,12 +199,14 @@ unsigned client_partitions(const struct client *client)
 
 /* These cases script a room that loads all its members. receipts_test and counts_test have
  * summaries. */
-static unsigned level = LEVEL_ITEMS - 1;
-unsigned client_level(const struct client *client)
+// NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
+__typeof__(summary_create) __wrap_summary_create;
+struct summary *__wrap_summary_create(struct room *room, void (*answered)(struct room *, int))
 {
-    (void)client;
-    return level;
+    (void)room, (void)answered;
+    return NULL;
 }
+// NOLINTEND(bugprone-reserved-identifier)
 
 part_t client_partition_of(const struct client *client, struct slice stream)
 {
@@ -568,19 +569,6 @@ static void ask(const char *text)
     session_frame(&session, slice_str(text));
 }
 
-/* Its nodes would not check that such members are silent. */
-Test(room, a_cluster_of_an_earlier_level_has_no_readers)
-{
-    struct person bob = {.user = "bob", .user_len = 3};
-    session.person = &bob;
-    level = LEVEL_DIFFERS - 1;
-    ask("{\"i\":1,\"chat.role\":{\"c\":\"c/g\",\"users\":[\"alice\"],\"role\":\"reader\"}}");
-    cr_expect(heard("role " WHY_UPGRADE_PENDING));
-    ask("{\"i\":1,\"chat.set\":{\"c\":\"c/g\",\"settings\":{\"send\":\"admins\"}}}");
-    cr_expect(heard("settings.send " WHY_UPGRADE_PENDING));
-    session.person = NULL;
-}
-
 /* Each room has a tail, and a node of the log store has only so many for everybody. */
 Test(room, who_asks_for_chats_that_are_not_there_leaves_no_rooms_behind)
 {
@@ -935,7 +923,7 @@ Test(room, the_inbox_does_not_pass_a_change_that_the_room_has_not_heard_of)
     said.len = 0;
     heads->done(heads, 0);
     world_run_for(world, 6000000);
-    cr_expect(heard("\"iv\":\"2.5.14\""));
+    cr_expect(heard("\"iv\":\"3.5.14\""));
     tell_event(10, EVENT_JOIN);
     tell_head(10, 30);
     world_run_for(world, 300000);
@@ -1027,22 +1015,6 @@ Test(room, who_leaves_costs_what_their_list_is_worth)
     cr_expect_lt(cost_now().steps - before.steps, CHATS * STEPS_EACH);
 }
 
-/* Version 0.2 would take the newer format for "knows nothing", and send the whole list. */
-Test(room, the_cursor_skips_partitions_only_from_its_level)
-{
-    struct buf out = {0};
-    inbox_begins();
-    inbox_from(&session, slice_str("2.5.0.14"));
-    level = LEVEL_SCALE - 1;
-    inbox_cursor_write(&session, &out);
-    level = LEVEL_SCALE;
-    inbox_cursor_write(&session, &out);
-    cr_expect(slice_equal(buf_bytes(&out), slice_str("\"iv\":\"2.5.0.14\",\"iv\":\"3.5.1-14\"")));
-    buf_free(&out);
-    mentions_are(0, 9);
-    inbox_ends();
-}
-
 Test(room, the_cursor_drops_partitions_that_have_no_chat_of_the_user)
 {
     inbox_begins();
@@ -1052,7 +1024,7 @@ Test(room, the_cursor_drops_partitions_that_have_no_chat_of_the_user)
     heads->index = 0x20;
     heads->done(heads, 0);
     world_run_for(world, 300000);
-    cr_expect(heard("\"iv\":\"2.5.20\""));
+    cr_expect(heard("\"iv\":\"3.5.20\""));
     inbox_ends();
 }
 

@@ -11,24 +11,16 @@
 #include "chatd/outbox/job.h"
 #include "chatd/search/directory_backfill.h"
 #include "jepsen/sim/grid.h"
-#include "log/base/level.h"
+#include "log/base/bytes.h"
 
 enum { SECOND_US = 1000000, GROUPS = 5, CHANGES = 80 };
 
 static struct grid grid;
 static struct outbox *repair; /* Must outlive the cluster's client. */
-static void set_up_at(unsigned level)
-{
-    const char *seed = getenv("GRID_SEED");
-    grid_set_up_at(&grid, level, seed == NULL ? 7 : strtoull(seed, NULL, 10), 3, 1024 * 1024);
-}
 static void set_up(void)
 {
-    set_up_at(LEVEL_MAX);
-}
-static void set_up_old(void)
-{
-    set_up_at(LEVEL_NORMALIZED - 1);
+    const char *seed = getenv("GRID_SEED");
+    grid_set_up(&grid, seed == NULL ? 7 : strtoull(seed, NULL, 10), 3, 1024 * 1024);
 }
 static void tear_down(void)
 {
@@ -36,7 +28,6 @@ static void tear_down(void)
     outbox_destroy(repair);
 }
 TestSuite(directory, .init = set_up, .fini = tear_down, .timeout = 120);
-TestSuite(directory_upgrade, .init = set_up_old, .fini = tear_down, .timeout = 120);
 
 static bool is_zero(void *arg)
 {
@@ -48,10 +39,12 @@ static bool is_zero(void *arg)
 static const char *const TITLES[] = {"Tea", "Tea and cake", "Cake, cake, cake", "Nguy\u1ec5n", ""};
 static const char *titles[GROUPS]; /* NULL until the group is created. */
 static bool opens[GROUPS];
+static uint64_t versions[GROUPS]; /* Of each group's last change. */
 
 struct change {
     struct client_txn request;
-    unsigned *open;
+    unsigned open;
+    uint64_t version;
 };
 
 static void change_done(struct client_txn *request, int err, const struct outcome *outcome,
@@ -61,7 +54,18 @@ static void change_done(struct client_txn *request, int err, const struct outcom
     (void)after_ms;
     cr_assert_eq(err, 0, "%s", err_name(err));
     cr_assert_eq(outcome->status, 0);
-    *change->open = 0;
+    change->version = outcome->version;
+    change->open = 0;
+}
+
+/* Commit the transaction, and return the stream's new version. */
+static uint64_t commit(struct txn *txn)
+{
+    struct change change = {.request = {.txn = txn, .deadline_ms = 60000, .done = change_done},
+                            .open = 1};
+    client_txn(grid.client, &change.request);
+    cr_assert(world_run_until(grid.world, is_zero, &change.open, 60 * SECOND_US));
+    return change.version;
 }
 
 static struct slice chat_of(char out[8], unsigned group)
@@ -74,7 +78,7 @@ static void change_one(void)
 {
     static uint64_t numbers[GROUPS];
     char chat[8];
-    unsigned group = (unsigned)(world_random(grid.world) % GROUPS), open = 1;
+    unsigned group = (unsigned)(world_random(grid.world) % GROUPS);
     titles[group] = TITLES[world_random(grid.world) % ARRAY_COUNT(TITLES)];
     opens[group] = world_random(grid.world) % 3 > 0;
     struct txn_set sets[] = {
@@ -92,10 +96,7 @@ static void change_one(void)
                       .sets_count = ARRAY_COUNT(sets),
                       .records = &record,
                       .records_count = 1};
-    struct change change = {.request = {.txn = &txn, .deadline_ms = 60000, .done = change_done},
-                            .open = &open};
-    client_txn(grid.client, &change.request);
-    cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
+    versions[group] = commit(&txn);
 }
 
 /* ---- checking the directory ---- */
@@ -213,27 +214,47 @@ static void backfill(struct task *task, void *open)
     *(unsigned *)open = 0;
 }
 
-/* Keys for normalized words must not be written before the cluster level is raised, because version
- * 0.2 would never remove them. */
-Test(directory_upgrade, normalized_words_are_added)
+/* Write a group's entry as version 0.2 did: in form 1, with keys only for the basic words. */
+static void write_basic_entry(unsigned group)
+{
+    char chat[8], keys[WORDS_MAX + 2][DIRECTORY_KEY_BYTES];
+    struct txn_set sets[ARRAY_COUNT(keys)];
+    struct slice title = slice_str(titles[group]);
+    struct buf entry = {0};
+    struct words words;
+    unsigned count = 0, first = 0;
+    (void)chat_of(chat, group);
+    words_of(title, &words);
+    for (unsigned i = 0; i <= words.count; i++) {
+        struct slice word = i < words.count ? words.at[i] : slice_str("");
+        if (word.len > 0 && words_find_prefix(&words, word, &first) && first != i) continue;
+        snprintf(keys[count], sizeof(keys[0]), "w/%.*s %.*s %s", (int)word.len,
+                 (const char *)word.data, (int)words.text.len, (const char *)words.text.data, chat);
+        sets[count] = (struct txn_set){.key = slice_str(keys[count]), .value = title};
+        count++;
+    }
+    buf_u8(&entry, 1);
+    buf_varint(&entry, versions[group]);
+    buf_append(&entry, title);
+    snprintf(keys[count], sizeof(keys[0]), "c/%s", chat);
+    sets[count] = (struct txn_set){.key = slice_str(keys[count]), .value = buf_bytes(&entry)};
+    (void)commit(&(struct txn){
+        .stream = slice_str(DIRECTORY_GROUPS), .sets = sets, .sets_count = count + 1});
+    buf_free(&entry);
+    words_free(&words);
+}
+
+Test(directory, the_backfill_adds_normalized_words_to_old_entries)
 {
     struct scheduler scheduler = {.env = grid.env, .client = grid.client, .stacks_max = 1};
-    char chat[8];
     unsigned open = 1;
     while (titles[0] != TITLES[3] || !opens[0])
         change_one();
-    for (unsigned group = 0; group < GROUPS; group++, open++)
-        directory_update(grid.client, chat_of(chat, group), update_done, &open);
-    open--;
-    cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
+    for (unsigned group = 0; group < GROUPS; group++)
+        if (opens[group] && titles[group][0] != '\0') write_basic_entry(group);
     normalized = false;
     cr_expect(directory_matches());
 
-    for (unsigned i = 0; i < 600 && client_level(grid.client) < LEVEL_NORMALIZED; i++) {
-        (void)grid_raised(&grid);
-        world_run_for(grid.world, SECOND_US / 10);
-    }
-    open = 1;
     task_start(task_create(&scheduler), backfill, &open);
     cr_assert(world_run_until(grid.world, is_zero, &open, 60 * SECOND_US));
     normalized = true;

@@ -9,7 +9,6 @@
 
 #include "chatd/operations.h"
 #include "chatd/task/task.h"
-#include "log/base/level.h"
 #include "log/env/env_uv.h"
 #include "raft/client/client.h"
 
@@ -99,9 +98,6 @@ void put_txn(const struct cluster *cluster, struct txn txn)
 {
     struct behind behind = {.txn = {.txn = &txn, .done = put_done}};
     behind_open(&behind, cluster);
-    /* The client refuses `forget` until it has learned the version of the cluster. */
-    while (txn.forget != 0 && client_level(behind.client) < LEVEL_FORGET)
-        uv_run(env_uv_loop(behind.uv), UV_RUN_ONCE);
     client_txn(behind.client, &behind.txn);
     behind_close(&behind);
 }

@@ -590,6 +590,6 @@ Test(transport_http, a_folder_without_index_or_too_much_is_refused)
     dir_remove(&dir, "index.html");
     cr_expect_eq(webroot_load(env_uv_env(uv), dir.path, &root), ERR_NOT_FOUND);
     put_file("index.html", "x");
-    dir_zero(&dir, "big2.js", 0, BIG_BYTES);
+    dir_zero(&dir, "big2.js", 0, WEBROOT_BYTES_MAX - BIG_BYTES);
     cr_expect_eq(webroot_load(env_uv_env(uv), dir.path, &root), ERR_TOO_BIG);
 }

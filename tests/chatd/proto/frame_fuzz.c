@@ -85,14 +85,11 @@ static void judge_position(struct slice text)
     struct position position = {0}, again = {0};
     struct buf out = {0};
     if (position_read(text, &position) != 0) return;
-    for (int may_skip = 0; may_skip <= 1; may_skip++) {
-        out.len = 0;
-        position_write(&position, may_skip, &out);
-        CHECK(position_read((struct slice){out.data + 1, out.len - 2}, &again) == 0);
-        CHECK(again.listed == position.listed && again.parts_count == position.parts_count);
-        for (unsigned i = 0; i < again.parts_count; i++)
-            CHECK(position_of(&again, position.parts[i].part) == position.parts[i].index);
-    }
+    position_write(&position, &out);
+    CHECK(position_read((struct slice){out.data + 1, out.len - 2}, &again) == 0);
+    CHECK(again.listed == position.listed && again.parts_count == position.parts_count);
+    for (unsigned i = 0; i < again.parts_count; i++)
+        CHECK(position_of(&again, position.parts[i].part) == position.parts[i].index);
     position_free(&position);
     position_free(&again);
     buf_free(&out);

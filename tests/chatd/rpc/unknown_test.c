@@ -7,23 +7,13 @@
 
 #include "chatd/operations.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "tests/chatd/lib/browser.h"
 
 static struct cluster cluster;
 static struct browser browser = {.cluster = &cluster};
 static struct talker talker;
 static char *namespace, *user; /* Tokens. */
-static unsigned level;         /* If it is not 0, the front-end sees this cluster level. */
-static unsigned early_uses;    /* How often the cluster's level or id was used before the map. */
-
-unsigned __real_client_level(const struct client *client);
-unsigned __wrap_client_level(const struct client *client);
-unsigned __wrap_client_level(const struct client *client)
-{
-    early_uses += client_partitions(client) == 0;
-    return level != 0 ? level : __real_client_level(client);
-}
+static unsigned early_uses;    /* How often the cluster's id was used before the map. */
 
 uint64_t __real_client_cluster(const struct client *client);
 uint64_t __wrap_client_cluster(const struct client *client);
@@ -127,16 +117,6 @@ Test(unknown, an_early_connection_gets_all_features)
     expect_ok(&talker, 2);
     json_decref(usual);
     json_decref(early);
-    ws_close(&talker.ws);
-}
-
-Test(unknown, an_early_connection_is_closed_if_the_cluster_has_fewer_features)
-{
-    restart_without_node();
-    json_decref(hello());
-    level = LEVEL_MAX - 1;
-    cluster_restart_logd(&cluster, 1);
-    cr_expect_eq(ws_close_code(&talker.ws), CLOSE_AWAY);
     ws_close(&talker.ws);
 }
 

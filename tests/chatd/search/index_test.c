@@ -162,7 +162,7 @@ static void use_keys(const char *text)
     struct env_uv *uv;
     cr_assert_eq(data_keys_parse(slice_str(text), "test.key", &keys.ring, why, sizeof(why)), 0);
     cr_assert_eq(env_uv_create(NULL, &uv), 0);
-    index_key_create(env_uv_env(uv), &keys.ring, NULL, &keys.fresh);
+    index_key_create(env_uv_env(uv), &keys.ring, &keys.fresh);
     env_uv_destroy(uv);
 }
 

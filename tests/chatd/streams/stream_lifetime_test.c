@@ -10,16 +10,10 @@
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND };
 
-static bool before_upgrade, after_downtime;
+static bool after_downtime;
 
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
-__typeof__(client_level) __real_client_level, __wrap_client_level;
 __typeof__(db_expiry_ms) __real_db_expiry_ms, __wrap_db_expiry_ms;
-
-unsigned __wrap_client_level(const struct client *client)
-{
-    return before_upgrade ? LEVEL_NAMESPACES : __real_client_level(client);
-}
 
 int64_t __wrap_db_expiry_ms(struct task *task)
 {
@@ -88,13 +82,18 @@ Test(lifetime, a_request_with_many_keys_covers_the_leading_ones)
     APPEND(&shop, "'records':['x','y'],'keys':['x','y']", "'t':'QUOTA'");
 }
 
+/* Version 0.4 stored a key without a digest, and did not pack the records. */
 Test(lifetime, keys_from_before_the_upgrade_stay_valid)
 {
-    before_upgrade = true;
-    APPEND(&shop, "'records':['a','b'],'keys':['a','b']", "'first':1,'last':1");
-    ASK(&shop, "delete", "'stream':'s'", "'t':'OP'");
-    before_upgrade = false;
-    APPEND(&shop, "'records':['a','b'],'keys':['a','b']", "'last':1,'duplicate':true");
+    char producer[APP_KEY_PRODUCER_BYTES];
+    struct txn_record record = {.flags = RECORD_COUNTED, .payload = slice_str("a")};
+    APPEND(&shop, "'records':['first']", "'last':1");
+    put_txn(&cluster, (struct txn){.stream = slice_str("app/shop/s"),
+                                   .producer = app_key_producer(slice_str("a"), producer),
+                                   .n = 1,
+                                   .records = &record,
+                                   .records_count = 1});
+    APPEND(&shop, "'records':['a','b'],'keys':['a','b']", "'last':2,'duplicate':true");
 }
 
 Test(lifetime, expired_keys_free_a_full_namespace_that_nobody_writes)

@@ -1,5 +1,5 @@
-/* tests/chatd/timing/group_mentions_test.c -- mentions of a user group of the maximum size, of
- * @online in a large channel, and of both during an upgrade. */
+/* tests/chatd/timing/group_mentions_test.c -- mentions of a user group of the maximum size, and of
+ * @online in a large channel. */
 #include <criterion/criterion.h>
 
 #include "chatd/db/user_groups.h"
@@ -15,18 +15,6 @@ enum {
     ONLINE_STEP = 14, /* Gives more users than a record has tags. */
     ONLINE_COUNT = USER_GROUP_MEMBERS_MAX / ONLINE_STEP + 1,
 };
-
-/* Unless it is 0, the front-ends see this cluster level. */
-static unsigned level;
-
-// NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
-__typeof__(client_level) __real_client_level, __wrap_client_level;
-
-unsigned __wrap_client_level(const struct client *client)
-{
-    return level != 0 ? level : __real_client_level(client);
-}
-// NOLINTEND(bugprone-reserved-identifier)
 
 TestSuite(group_mentions, .init = scene_set_up, .fini = scene_tear_down);
 
@@ -177,9 +165,6 @@ Test(group_mentions, a_group_grows_shrinks_and_is_deleted_whole)
                  422);
     must("ann#", "usergroup.delete", "'handle':'team'");
     cr_expect_eq(attempt("ann#", "usergroup.get", "'handle':'team'"), 409);
-    level = LEVEL_LARGE_GROUPS - 1;
-    cr_expect_eq(with_users("usergroup.set", "'handle':'team'", 0, USER_GROUP_INLINE_MAX + 1), 422);
-    cr_expect_eq(occurrences("until the upgrade is finalized"), 1);
 }
 
 Test(group_mentions, online_means_those_who_are_connected_in_a_large_channel)
@@ -200,59 +185,4 @@ Test(group_mentions, online_means_those_who_are_connected_in_a_large_channel)
         expect_mentions(user_at(i), 0);
     expect_mentions("eve#", 1);
     expect_in_history("bob#", "'mentioned':false");
-}
-
-static int announced_features(void)
-{
-    struct talker bob = {0};
-    char *token = cluster_token(&cluster, "bob");
-    ws_open(&bob.ws, cluster_front(&cluster, 1));
-    chat_hello(&bob.ws, 2, token, "phone", "");
-    free(token);
-    cr_assert_eq(status_of(&bob), 200);
-    ws_close(&bob.ws);
-    return occurrences("'usergroup");
-}
-
-Test(group_mentions, groups_wait_until_the_upgrade_is_finalized)
-{
-    const char *group = "'handle':'team','users':['bob#']";
-    const char *message = MESSAGE ",'key':'k','ment':['@group:team']";
-    scene_make_admin("ann#");
-    level = LEVEL_USER_GROUPS - 1;
-    cr_expect_eq(announced_features(), 0);
-    cr_expect_neq(attempt("ann#", "usergroup.set", group), 200);
-    cr_expect_eq(occurrences("until the upgrade is finalized"), 1);
-    cr_expect_eq(attempt("ann#", "send", message), 422);
-    cr_expect_eq(occurrences("until the upgrade is finalized"), 1);
-
-    level = 0;
-    cr_expect_gt(announced_features(), 0);
-    must("ann#", "usergroups", "");
-    cr_expect_eq(occurrences("team"), 0);
-    must("ann#", "usergroup.set", group);
-    must("ann#", "send", message);
-    must("bob#", "activity", "'c':'$C'");
-    cr_expect_eq(occurrences("'kind':'mention'"), 1);
-}
-
-Test(group_mentions, a_webhook_that_names_a_group_is_posted_during_an_upgrade)
-{
-    const char *body = "{\"text\":\"Disk full, @team\"}";
-    struct buf text = {0};
-    struct ws ws;
-    level = LEVEL_USER_GROUPS - 1;
-    must("ann#", "hook.new", "'c':'$C','name':'Pager','mentions':true");
-    buf_printf(&text,
-               "POST %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
-               "Content-Length: %zu\r\n\r\n%s",
-               said(&response, "path"), strlen(body), body);
-    ws_connect(&ws, cluster_front(&cluster, 1));
-    ws_write(&ws, buf_bytes(&text));
-    buf_free(&text);
-    cr_expect_eq(http_answer(&ws, &text), 200);
-    buf_free(&text);
-    must("bob#", "hist", "'c':'$C'");
-    cr_expect_eq(occurrences("Disk full"), 1);
-    cr_expect_eq(occurrences("@group:"), 0);
 }

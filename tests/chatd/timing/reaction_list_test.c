@@ -2,7 +2,7 @@
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
-#include "chatd/chat/reactions.h"
+#include "chatd/db/schema.h"
 #include "log/base/bytes.h"
 #include "raft/client/client.h"
 #include "tests/chatd/timing/scene.h"
@@ -11,17 +11,10 @@ enum { TEXT_BYTES = 1024, PAUSE_MS = 200 };
 
 #define REACTIONS "'kinds':['reaction']"
 
-static bool upgrading; /* The front-ends see a cluster level below LEVEL_REACTION_TAGS. */
 static unsigned keys_count, lookups_count;
 
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
-__typeof__(client_level) __real_client_level, __wrap_client_level;
 __typeof__(client_query) __real_client_query, __wrap_client_query;
-
-unsigned __wrap_client_level(const struct client *client)
-{
-    return upgrading ? LEVEL_REACTION_TAGS - 1 : __real_client_level(client);
-}
 
 void __wrap_client_query(struct client *client, struct client_query *request)
 {
@@ -206,14 +199,4 @@ Test(reaction_list, a_reaction_does_not_change_the_authors_inbox)
     cr_assert_eq(listen_for(&ann, 1000), 0);
     cr_expect_eq(occurrences("'k':'react'"), 1);
     cr_expect_eq(occurrences("'unread'"), 0);
-}
-
-Test(reaction_list, needs_cluster_level_14)
-{
-    upgrading = true;
-    react("bob#", send_text("ann#"), true);
-    cr_expect_neq(attempt("ann#", "activity", REACTIONS), 200);
-    cr_expect_neq(attempt("ann#", "me.prefs", "'reactions_read':1"), 200);
-    upgrading = false;
-    cr_expect_str_eq(listed(""), "");
 }

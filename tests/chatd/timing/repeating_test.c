@@ -26,11 +26,9 @@ static unsigned writes_count;  /* Writes to timers, and to the chats that receiv
 static unsigned failing_write; /* The write with this number returns ERR_UNKNOWN. */
 static bool failing_write_commits;
 static int64_t nodes_behind_ms;
-static unsigned level; /* What the front-ends take for the cluster's level, unless it is 0. */
 
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
 __typeof__(db_commit) __real_db_commit, __wrap_db_commit;
-__typeof__(client_level) __real_client_level, __wrap_client_level;
 
 int __wrap_db_commit(struct db_txn *txn)
 {
@@ -40,11 +38,6 @@ int __wrap_db_commit(struct db_txn *txn)
     int err = fails && !failing_write_commits ? 0 : __real_db_commit(txn);
     txn->outcome.time_ms -= nodes_behind_ms;
     return fails ? ERR_UNKNOWN : err;
-}
-
-unsigned __wrap_client_level(const struct client *client)
-{
-    return level != 0 ? level : __real_client_level(client);
 }
 // NOLINTEND(bugprone-reserved-identifier)
 
@@ -338,12 +331,9 @@ Test(repeating, a_client_that_does_not_know_series_moves_only_one_occurrence)
     cr_expect(reminded("black") == 1 && due_at("2027-01-17 11:00") == 1);
 }
 
-Test(repeating, series_are_limited_and_need_their_cluster_level)
+Test(repeating, series_are_limited)
 {
     char fields[256];
-    level = LEVEL_SERIES - 1;
-    cr_expect_neq(attempt("bob#", "timer.remind", TEA DAILY), 200);
-    level = 0;
     cr_expect_eq(attempt("bob#", "timer.remind", TEA "'repeat':{'every':'day'}"), 422);
     cr_expect_eq(
         attempt("bob#", "timer.remind", "'id':'x','at':9000000000000000,'text':'x'," DAILY), 422);

@@ -14,18 +14,10 @@ enum { SECOND_MS = 1000, WAIT_SECONDS = 60 };
 #define TO_BOB ",'ment':['bob#']"
 #define KEEP ",'keep_unread':true"
 
-static unsigned level;   /* If it is not 0, the front-ends see this cluster level. */
 static bool tiny_pages;  /* The search for older mentions gets one event per page. */
 static bool all_is_cold; /* That search finds the chat in cold history. */
 static struct talker bob;
 static json_t *row; /* Bob's latest inbox entry. */
-
-unsigned __real_client_level(const struct client *client);
-unsigned __wrap_client_level(const struct client *client);
-unsigned __wrap_client_level(const struct client *client)
-{
-    return level != 0 ? level : __real_client_level(client);
-}
 
 static void (*search_done)(struct client_query *request, int err);
 static void fail_as_cold(struct client_query *request, int err)
@@ -165,22 +157,6 @@ static bool bob_has_seen(int seq)
 }
 
 /* ---- writing ---- */
-
-Test(unread, writing_reads_nothing_else_during_an_upgrade)
-{
-    level = 10;
-    int root = write_in("bob#", 0, KEEP), own = write_in("bob#", root, KEEP);
-    connect_bob();
-    cr_expect_eq(number(row, "read"), root, "nothing was unread before it");
-    cr_expect(bob_has_seen(own));
-    int mention = write_in("ann#", 0, TO_BOB), reply = write_in("ann#", root, TO_BOB);
-    (void)write_in("bob#", 0, KEEP);
-    (void)write_in("bob#", root, KEEP ",'broadcast':true");
-    connect_bob();
-    expect_listed("pending", 2, mention);
-    cr_expect_not(bob_has_seen(reply));
-    cr_expect_null(json_object_get(row, "ranges"), "version 0.4 cannot read them");
-}
 
 Test(unread, a_scheduled_message_is_not_unread_for_its_author)
 {

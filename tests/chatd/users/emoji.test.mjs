@@ -105,8 +105,8 @@ test('a large image comes in parts, which cannot mix with those of another uploa
     assert.equal(await imageOf('large'), undefined);
 });
 
-test('a response has every small image, and names the large ones that do not fit', async () => {
-    const all = ['l1', 'l2', 'l3', 'l4', 'l5', 'l6', 's1', 's2'];
+test('a response has the images that fit, and names the others', async () => {
+    const all = ['l1', 'l2', 'l3', 'l4', 'l5', 's1', 's2', 's3'];
     for (const name of all) await addInParts(name, gif(name < 's' ? 128 * 1024 : 45000));
     const connection = await ann.connect();
     const { emoji, omitted } = await connection.ask('emoji.get', { names: all });
@@ -114,7 +114,7 @@ test('a response has every small image, and names the large ones that do not fit
         emoji.map(({ name }) => name),
         ['l1', 'l2', 's1', 's2'],
     );
-    assert.deepEqual(omitted, ['l3', 'l4', 'l5', 'l6']);
+    assert.deepEqual(omitted, ['l3', 'l4', 'l5', 's3']);
     connection.close();
     for (const name of all) await boss.ask('emoji.remove', { name });
 });

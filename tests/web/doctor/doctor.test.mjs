@@ -123,7 +123,6 @@ const MISTAKES = {
         ['a self-signed certificate', 'failed certificate-untrusted', 'update-ca', via('selfSigned')],
         ['http:// for a TLS port', 'failed tls-port', 'https://', () => ({ origin: s.origins.sample.replace('https', 'http') })],
         ['https:// for a plain port', 'failed not-tls', 'in origin', async () => ({ origin: `https://${await answering(200)}` })],
-        ['a front-end of 0.2', 'warning old-front-end', 'Upgrade', async () => ({ origin: `http://${await answering(401, '{"code":401}')}` })],
     ],
     smtp: [
         ['a wrong password', 'failed login', 'mail-login', async () => ({ 'mail-login': await s.cluster.file('wrong', 'chat:wrong') })],
