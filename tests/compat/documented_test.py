@@ -46,7 +46,7 @@ class Recording(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             top = Path(folder)
             (top / "admin/docs").mkdir(parents=True)
-            (top / "admin/docs/page.md").write_text("Run `parley keep --days 9`, but not parley dev.\n")
+            (top / "admin/docs/cli.md").write_text("Run `parley keep --days 9`, but not parley dev.\n")
             (top / "admin/docs/changelog.md").write_text("`parley top`\n")
             (top / "admin/README.md").write_text("`parley audit --days`\n")
             names = {COMMAND, FLAG, OTHER_FLAG, "command parley dev", "command parley top"}
