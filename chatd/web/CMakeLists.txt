@@ -10,7 +10,7 @@ endif()
 npm_packages(web_packages ${CMAKE_CURRENT_SOURCE_DIR})
 add_custom_command(OUTPUT ${PAGE}
   COMMAND ${NODE} build.mjs ${CMAKE_BINARY_DIR}/web ${quick}
-  DEPENDS build.mjs build_emoji.mjs build_modules.mjs build_on_demand.mjs checksums.mjs
+  DEPENDS build.mjs build_emoji.mjs build_on_demand.mjs checksums.mjs
     build_guide.mjs build_viewer.mjs ../js/pack/licenses.mjs package-lock.json ../js/package-lock.json
   DEPFILE ${CMAKE_BINARY_DIR}/web.d
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}

@@ -23,7 +23,6 @@ import { build } from 'esbuild';
 import { licensesOf } from '../js/pack/licenses.mjs';
 import { emojiOf } from './build_emoji.mjs';
 import { writeGuide } from './build_guide.mjs';
-import { writeModules } from './build_modules.mjs';
 import { onDemand } from './build_on_demand.mjs';
 import { writeViewer } from './build_viewer.mjs';
 import { CHECKSUMS, sha256 } from './checksums.mjs';
@@ -68,7 +67,7 @@ async function compile(options) {
         write: false,
     });
     for (const name of Object.keys(metafile.inputs))
-        if (!/^(<define|modules|replaced):/.test(name)) read.add(name); // Those are not files.
+        if (!/^(<define|replaced):/.test(name)) read.add(name); // Those are not files.
     return { metafile, outputFiles };
 }
 
@@ -334,13 +333,6 @@ const names = await bundle({
 const kept = [...written.keys()]
     .filter((name) => !/\.(map|json|mjs)$|^(encryption_|highlighter)/.test(name))
     .sort();
-await writeModules(names, write, (options) =>
-    bundle({
-        ...options,
-        plugins: [...(options.plugins ?? []), emoji, replaced, apart],
-        target: TARGET,
-    }),
-);
 await bundle({
     entryPoints: ['app/boot.js'],
     define: { TEXTS: JSON.stringify(await textsOfBoot()) },

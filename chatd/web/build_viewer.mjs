@@ -1,7 +1,7 @@
 /* build_viewer.mjs -- the libraries of the file viewer, which browsers download on first use.
  *
- * Their names end in .mjs because front-ends of version 0.3 skip such files, and would refuse to start
- * with this much more .js. PDF.js is minified already, so it is copied instead of bundled. */
+ * Their names end in .mjs because front-ends have a separate, larger size limit for such files.
+ * PDF.js is minified already, so it is copied instead of bundled. */
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 

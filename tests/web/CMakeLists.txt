@@ -106,7 +106,7 @@ function(web_tests stage programs)
 endfunction()
 
 web_tests(browser release
-  activity/activity admin/console admin/roles app/audience app/content_policy app/https app/modules app/shell
+  activity/activity admin/console admin/roles app/audience app/content_policy app/https app/shell
   app/workspace auth/account auth/join auth/second_factor calls/call calls/talk e2e/access e2e/day
   e2e/status e2e/team encryption/keys files/files messages/cold messages/messages sdk/library
   paste/paste threads/threads timers/timers)

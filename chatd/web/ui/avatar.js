@@ -38,7 +38,7 @@ function photo(src) {
  * FNV-1a over the id, spread over twelve hues that are easily told apart.
  * @param {string} id
  */
-export function hueOf(id) {
+function hueOf(id) {
     let hash = 2166136261;
     for (const char of id) hash = Math.imul(hash ^ (char.codePointAt(0) ?? 0), 16777619) >>> 0;
     return (hash % 12) * 30 + 8;

@@ -44,14 +44,6 @@ test('front-ends of the release take the folder', async () => {
     assert.ok(sizes.reduce((sum, { size }) => sum + size, 0) <= 8 * 1024 * 1024);
 });
 
-test('front-ends of version 0.3, which also count maps and compressed copies, take it too', async () => {
-    const names = (await readdir(folder)).filter((name) => !/\.(wasm|mjs)\b/.test(name));
-    const sizes = await Promise.all(names.map((name) => stat(path.join(folder, name))));
-    const bytes = sizes.reduce((sum, { size }) => sum + size, 0);
-    const reserve = 700_000; // Half a megabyte, and what a quick build's weaker compression adds.
-    assert.ok(bytes + reserve <= 8 * 1024 * 1024, `${bytes} bytes`);
-});
-
 test('the sources are no page: a front-end that is given them says so, and does not start', async () => {
     await assert.rejects(stat(path.join(path.dirname(BUILD), 'index.html')), { code: 'ENOENT' });
 });

@@ -204,13 +204,14 @@ test('a receipt is beside its message, and a toast outlives its dialog', async (
     });
     assert.ok(gap > -1 && gap < 20, `${gap} px`);
 
-    const shown = await page.evaluate(async () => {
-        const { confirmDialog, toast } = await import('/ui_dialogs.js');
-        confirmDialog('Sure?', 'Yes');
-        toast('Done');
-        const dialog = document.querySelector('dialog[open]');
-        dialog.close();
-        await new Promise((resolve) => dialog.addEventListener('close', resolve));
+    await page.getByRole('button', { name: 'Your profile' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.locator('input[name=status]').fill('Busy');
+    await page.keyboard.press('Tab');
+    await dialog.locator('.toast').waitFor();
+    const shown = await dialog.evaluate(async (element) => {
+        element.close();
+        await new Promise((resolve) => element.addEventListener('close', resolve));
         return document.querySelector('.toast')?.checkVisibility();
     });
     assert.equal(shown, true);
