@@ -14,7 +14,7 @@ import { Activity, Saved } from './chats/message_lists.js';
 import { savedItems } from './chats/outbox.js';
 import { Threads } from './chats/threads.js';
 import { Titles } from './chats/titles.js';
-import { Session } from './connection/session.js';
+import { isSupported, Session } from './connection/session.js';
 import { Encryption } from './encryption/encryption.js';
 import { FileUrls } from './files/file_urls.js';
 import { Uploads } from './files/uploads.js';
@@ -51,7 +51,7 @@ export class Client {
         this.epochs = store.under('epoch');
         this.drafts = new Drafts(store);
         this.limits = { body: 32768, inflight: 32 };
-        this.feat = new Set(); // What the server can do beyond the first version.
+        this.feat = new Set(); // Some features, such as `find`, depend on the server's settings.
         this.rank = ''; // My role in the organization: 'admin', 'guest', or '' for a member.
         this.clockOff = 0; // The server's clock minus ours.
         this.inbox = new Inbox();
@@ -130,10 +130,6 @@ export class Client {
         return this.rank === 'guest';
     }
 
-    get isLean() {
-        return this.lean && this.feat.has('lean');
-    }
-
     now() {
         return Date.now() + this.clockOff;
     }
@@ -155,6 +151,7 @@ export class Client {
         const inbox = new Inbox();
         this.encryption.rows(list.chats, true);
         inbox.take(list);
+        if (!isSupported(list)) inbox.doubt(); // Rows that were saved before version 0.5 lack fields.
         this.inbox = inbox;
         this.epochs.set(this.dev, list.epoch);
         this.feat = new Set(list.feat);
@@ -211,7 +208,7 @@ export class Client {
     hello(reply) {
         this.clockOff = (reply.now ?? Date.now()) - Date.now();
         Object.assign(this.limits, reply.lim);
-        this.feat = new Set(reply.feat ?? []);
+        this.feat = new Set(reply.feat);
         this.rank = reply.rank ?? '';
         const { epoch } = this;
         const reborn = epoch !== null && reply.epoch !== undefined && epoch !== reply.epoch;
@@ -296,9 +293,9 @@ export class Client {
 
     /* On a lean connection, mentions are left to the server, which knows whom `@online` meant. */
     inboxEvent(ev) {
-        const mentioned = !this.isLean && this.mentioned(ev);
+        const mentioned = !this.lean && this.mentioned(ev);
         const mine = ev.u === this.me && !ev.scheduled;
-        if (this.isLean && this.inboxRequests > 0) this.inboxEvents.push(ev);
+        if (this.lean && this.inboxRequests > 0) this.inboxEvents.push(ev);
         else if (this.inbox.event(ev, { mine, mentioned, reads: !this.mentions.sendFields.keep_unread })) {
             this.mentions.correctCount(ev.c, ev, this.inbox.rows.get(ev.c));
             this.emit('inbox');
@@ -360,11 +357,11 @@ export class Client {
             this.threads.said(ev.c, ev.th);
         } else if (this.mentioned(ev) || this.prefs.notifies(ev, false)) {
             this.news(ev);
-        } else if (this.isLean && !this.inbox.rows.get(ev.c)?.threads) {
+        } else if (this.lean && !this.inbox.rows.get(ev.c)?.threads) {
             // Most members do not follow it, and the next row says so without a request.
             const one = this.conversations.get(ev.c);
             if (one) one.newReplies = [...one.newReplies, ev].slice(-NEW_REPLIES_MAX);
-        } else if (this.threads.able) {
+        } else {
             const follows = await this.threads.follows(ev.c, ev.th).catch(() => false);
             if (follows) this.news(ev);
         }
@@ -391,7 +388,7 @@ export class Client {
             const old = before.get(c);
             const events = row.head - (old?.head ?? 0);
             if (events > 0) this.mentions.correctCount(c, row.last, old);
-            const delivered = !this.isLean || !this.inboxLoaded || events > 1 || (events === 1 && (row.last?.k ?? 'msg') === 'msg');
+            const delivered = !this.lean || !this.inboxLoaded || events > 1 || (events === 1 && (row.last?.k ?? 'msg') === 'msg');
             if (delivered && (row.recv ?? 0) < row.head) this.received(c, row.head);
             const told = row.last?.th
                 ? (row.ment ?? 0) > (old?.ment ?? 0) ||
@@ -446,7 +443,7 @@ export class Client {
 
     /* Tells the server when this device becomes idle or active. */
     setAway(away) {
-        if (away === this.away || !this.session.online || !this.feat.has('pres.set')) return;
+        if (away === this.away || !this.session.online) return;
         this.away = away;
         this.session.tell('pres.set', { active: !away });
     }
@@ -501,7 +498,7 @@ export class Client {
 
     /* Reports delivery, except in groups that are too large to show it. */
     received(c, recv) {
-        const large = this.inbox.rows.get(c)?.large || (this.isLean && this.conversations.get(c)?.large);
+        const large = this.inbox.rows.get(c)?.large || (this.lean && this.conversations.get(c)?.large);
         // Until the server has stored a receipt, rows and `open` still have the previous one.
         if (large || recv <= this.reported.get(c)) return;
         this.reported.set(c, recv);
@@ -542,7 +539,7 @@ export class Client {
 
     /* Marks chat c as unread from message s on. Nothing is read there until `unseen` is cleared. */
     async markUnread(c, s) {
-        await this.setMine(c, this.prefs.available ? { unseen: true, unread_from: s } : { unseen: true });
+        await this.setMine(c, { unseen: true, unread_from: s });
     }
 
     /* Gather my marks and tell them together. */
@@ -624,11 +621,6 @@ export class Client {
         await this.session.request('chat.mine', { c, ...fields });
         this.inbox.mine(c, fields);
         this.emit('inbox');
-    }
-
-    /* The entry of `ment` that mentions the members who are online. */
-    get hereMention() {
-        return this.feat.has('ment.online') ? '@online' : '@here';
     }
 
     /* Whether a message names me. */

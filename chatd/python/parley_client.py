@@ -188,6 +188,7 @@ class _Link:
     """Requests to any front-end, with retries, a timeout and cancellation."""
 
     _rotation_s = 0  # How long a token function is asked again while its tokens are refused.
+    _version_probe = "user.batch"  # See _check_version().
 
     def __init__(self, url: str | Iterable[str], token: str | Callable[[], str], patience: float | None) -> None:
         self._urls: list[str] = []
@@ -207,6 +208,7 @@ class _Link:
         self._pid = os.getpid()
         self._closed = False
         self._reached = False  # A front-end has responded, so the URL is right.
+        self._supported_urls: set[str] = set()  # The front-ends that are known to run version 0.5 or later.
         self._restored = False  # A request has failed because of a restore since the last hello.
         self._unauthorized: Refused | None = None  # Set while the token is refused.
 
@@ -302,6 +304,8 @@ class _Link:
         return min(most_s, max(1, self._deadline - time.monotonic()))
 
     def _connect(self, to: str = "") -> http.client.HTTPConnection:
+        if not to and self._urls[0] not in self._supported_urls:
+            self._check_version(self._urls[0])
         url = urlsplit(to or self._urls[0])
         secure = url.scheme in ("https", "wss")
         kind: type[http.client.HTTPConnection] = http.client.HTTPSConnection if secure else http.client.HTTPConnection
@@ -312,34 +316,39 @@ class _Link:
         self._check_open()
         return connection
 
+    def _check_version(self, url: str) -> None:
+        """Responses do not name the server's version, so try an operation that 0.5 added. Without its fields, the
+        request is refused at once, even while the nodes are unreachable."""
+        try:
+            with closing(self._connect(url)) as connection:
+                self._ask(connection, self._version_probe, {}).read()
+        except Refused as refused:
+            if refused.t == "OP":
+                raise _refused(0, "VERSION", f"the server at {url} is too old: upgrade it to Parley 0.5 or later, "
+                               "and run `parley cluster upgrade`") from None
+            if refused.code == 401 or refused.err.get("retry"):
+                raise
+        self._supported_urls.add(url)
+
     def _authorization(self) -> dict[str, str]:
         if not re.fullmatch(r" *[!-~]{1,8192} *", str(self._token)):
             raise _refused(401, "AUTH", "the token is not valid: it is empty or too long, or contains whitespace")
         return {"Authorization": f"Bearer {self._token}"}
 
-    def _post(self, op: str, fields: _Json, wait_s: float = 0, escape: bool = False) -> _Json:
+    def _post(self, op: str, fields: _Json, wait_s: float = 0) -> _Json:
         if not self._connection or not self._connection.sock:
             self._connection = self._connect()
         self._connection.sock.settimeout(self._timeout(ANSWER_S + wait_s))
-        try:
-            text = self._ask(self._connection, op, fields, escape).read()
-        except Refused as refused:
-            if (op, refused.t) != ("send", "REUSED") or escape or json.dumps(fields, ensure_ascii=False).isascii():
-                raise
-            try:  # Version 0.3 may have sent this message, with escapes instead of UTF-8.
-                return self._post(op, fields, escape=True)
-            except Refused as second:
-                raise (refused if second.t == "BIG" else second) from None
+        text = self._ask(self._connection, op, fields).read()
         try:
             return cast(_Json, json.loads(text))
         except ValueError:
             raise _NotParley(200) from None
 
-    def _ask(self, connection: http.client.HTTPConnection, op: str, fields: _Json,
-             escape: bool = False) -> http.client.HTTPResponse:
+    def _ask(self, connection: http.client.HTTPConnection, op: str, fields: _Json) -> http.client.HTTPResponse:
         """Return the response, unless it is an error."""
         # An unpaired surrogate becomes a JSON escape, which the server refuses.
-        body = json.dumps(fields, ensure_ascii=escape).encode(errors="backslashreplace")
+        body = json.dumps(fields, ensure_ascii=False).encode(errors="backslashreplace")
         if len(body) > REQUEST_BYTES_MAX:  # The server may hang up before its refusal can be read.
             raise _refused(413, "BIG", f"a request must not exceed 64 KiB, but this one has {len(body)} bytes")
         headers = {**self._authorization(), "Content-Type": "application/json"}
@@ -773,11 +782,10 @@ class Record(_RecordTuple):
 
 
 class Appended(NamedTuple):
-    """The position and cursor of the last record of an append, and whether its key had been stored before.
-    With a front-end of version 0.4, the cursor is only the position."""
+    """The position and cursor of the last record of an append, and whether its key had been stored before."""
 
     position: int
-    cursor: str | int
+    cursor: str
     duplicate: bool
 
 
@@ -809,12 +817,12 @@ class _Epochs:
         # By stream: the epoch, the highest position, and whether the program may rely on records that it read.
         self._streams: OrderedDict[str, tuple[int, int, bool]] = OrderedDict()
 
-    def note(self, stream: str, position: int, epoch: int | None, read: bool = False) -> None:
+    def note(self, stream: str, position: int, epoch: int, read: bool = False) -> None:
         """After a restore, an append or info() does not vouch for records that were read before it."""
         known, highest, was_read = self._streams.get(stream, (0, 0, False))
         if epoch == known:
             self._streams[stream] = known, max(highest, position), read or was_read
-        elif epoch and (read or not was_read):
+        elif read or not was_read:
             self._streams[stream] = epoch, position, read
             if len(self._streams) > REMEMBERED_MAX:
                 self._streams.popitem(last=False)
@@ -936,7 +944,7 @@ class _SoleConsumer(_Consumer):
             with self.lock:
                 info = self.streams.request("stream.info", stream=stream)
                 self._saved, self.handled, self.fenced = _saved_position(info, name), None, False
-            start = {"from": self._saved + 1, "epoch": info.get("epoch")} if self._saved else self._start
+            start = {"from": self._saved + 1, "epoch": info["epoch"]} if self._saved else self._start
             self._start = {}
             for page in self.streams._follow_pages(stream, start):
                 yield page
@@ -944,7 +952,7 @@ class _SoleConsumer(_Consumer):
                     self.save(self.streams)
                 else:  # In another epoch, a lower position is no reset. The next page checks it.
                     info = self.streams.request("stream.info", stream=stream)
-                    if info.get("epoch") == page["epoch"] and self._saved > _saved_position(info, name):
+                    if info["epoch"] == page["epoch"] and self._saved > _saved_position(info, name):
                         break
                 if self.fenced:
                     break
@@ -1034,6 +1042,7 @@ class Streams(_Link):
     that record. So does a plain number that this instance returned, until it reads the restored stream."""
 
     _rotation_s = ROTATION_S
+    _version_probe = "stream.renew"
 
     def __init__(self, url: str | Iterable[str], token: str | Callable[[], str],
                  patience: float | None = None) -> None:
@@ -1044,8 +1053,6 @@ class Streams(_Link):
         self._producers: dict[tuple[int, str], tuple[str, int]] = {}  # By process and stream: the id and next number.
         self._epochs = _Epochs()
         self._consumers: set[_Consumer] = set()
-        # The operations that the cluster is known to support.
-        self._supported = {f"stream.{op}" for op in ("append", "read", "follow", "commit", "info", "list", "retention")}
 
     def close(self) -> None:
         """Cancel the running call, which raises Closed like all later ones. Followers end, and consumers commit the
@@ -1074,9 +1081,9 @@ class Streams(_Link):
         fields = dict(stream=stream, records=[*map(_encode_record, records)], encoding="base64",
                       **self._epochs.fields(stream, "expect", expect))
         reply = self._append_numbered(fields) if key is None else self.request("stream.append", key=key, **fields)
-        last, epoch = reply["last"], reply.get("epoch")
+        last, epoch = reply["last"], reply["epoch"]
         self._epochs.note(stream, last, epoch)
-        return Appended(last, f"{last}@{epoch}" if epoch else last, key is not None and reply.get("duplicate", False))
+        return Appended(last, f"{last}@{epoch}", key is not None and reply.get("duplicate", False))
 
     def read(self, stream: str, start: int | str | None = 0, end: int | None = None) -> Iterator[Record]:
         """Yield the records from start to end, inclusive: by default, all that the stream has now. If start is a
@@ -1157,8 +1164,8 @@ class Streams(_Link):
 
         epoch: also return `common`, the last position from that epoch that has survived all restores.
         """
-        info = self.request("stream.info", stream=stream, **({"epoch": epoch, "must": ["epoch"]} if epoch else {}))
-        self._epochs.note(stream, info["last"], info.get("epoch"))
+        info = self.request("stream.info", stream=stream, epoch=epoch or None)
+        self._epochs.note(stream, info["last"], info["epoch"])
         return info
 
     def list(self, prefix: str = "") -> Iterator[_Json]:
@@ -1183,7 +1190,7 @@ class Streams(_Link):
         default is the position when the call begins, so that a retry cannot delete newer records."""
         if expect is None:
             info = self.request("stream.info", stream=stream)
-            expect = f"{info['last']}@{info['epoch']}" if "epoch" in info else info["last"]
+            expect = f"{info['last']}@{info['epoch']}"
         self.request("stream.delete", stream=stream, **self._epochs.fields(stream, "expect", expect))
 
     def request(self, op: str, **fields: Any) -> _Json:
@@ -1196,42 +1203,19 @@ class Streams(_Link):
     def _clone(self) -> Streams:
         clone = Streams(tuple(self._urls), self._token, min(self._patience or SAVE_TIMEOUT_S, SAVE_TIMEOUT_S))
         clone._ask_token, clone._renews, clone._reached = self._ask_token, self._renews, True
+        clone._supported_urls = self._supported_urls
         return clone
 
     def _call(self, op: str, fields: _Json, wait_s: float = 0) -> _Json:
-        refusals = 0
-
         def attempt() -> _Json:
-            nonlocal refusals
             try:
-                return self._post_with_epoch(op, fields, wait_s)
+                return self._post(op, fields, wait_s)
             except Refused as refused:
                 if _is_restore(refused):
                     self._epochs.reported(fields.get("stream", ""))
-                # A front-end of 0.4 lacks the newer operations, and refuses all of them while it starts.
-                refusals += refused.t == "OP"
-                if refused.t == "OP" and (op in self._supported or refusals < len(self._urls)):
-                    raise ConnectionError(str(refused)) from refused
                 raise
 
-        reply = self._insist(attempt, wait_s=wait_s)
-        self._supported.add(op)
-        return reply
-
-    def _post_with_epoch(self, op: str, fields: _Json, wait_s: float) -> _Json:
-        """A front-end of 0.4 ignores `epoch`. So send `if_epoch` too, and drop it only if it reveals a restore."""
-        if not fields.get("epoch") or "must" in fields or "if_epoch" in fields:
-            return self._post(op, fields, wait_s)
-        try:
-            return self._post(op, {**fields, "if_epoch": fields["epoch"]}, wait_s)
-        except Refused as refused:
-            if not _is_restore(refused):
-                raise
-            restored = refused
-        try:
-            return self._post(op, {**fields, "must": ["epoch"]}, wait_s)
-        except Refused as refused:
-            raise (restored if str(refused).startswith("epoch is listed in must") else refused) from None
+        return self._insist(attempt, wait_s=wait_s)
 
     def _poll(self, op: str, fields: _Json, wait_s: int) -> _Json:
         began = time.monotonic()

@@ -127,7 +127,7 @@ class ClientTest(unittest.TestCase):
         self.answers["me.get"] = lambda _: refusal
         with self.assertRaises(Refused):
             Parley(self.server.url, lambda: next(tokens)).request("me.get")
-        self.assertEqual([token for _, _, token in self.server.asked], ["Bearer t1", "Bearer t2"])
+        self.assertEqual([token for op, _, token in self.server.asked if op == "me.get"], ["Bearer t1", "Bearer t2"])
 
     def test_a_bot_that_ignores_an_expired_token_loses_no_message(self):
         self.answers["stream"] = lambda _: (200, [HELLO, inbox(2)])

@@ -97,7 +97,7 @@ export class Conversation {
 
     get setsTopic() {
         const { settings, archived } = this.info ?? {};
-        if (this.phase === 'gone' || archived || !this.client.feat.has('chat.archive')) return false;
+        if (this.phase === 'gone' || archived) return false;
         return this.manages || (settings?.topic === 'members' && !(settings.pace > 0) && this.writes);
     }
 
@@ -162,7 +162,7 @@ export class Conversation {
             this.watchedThread = 0;
             this.pushedMarks.clear();
             const reply = session.request('open', { c: this.c, from, what: FOLLOWED });
-            const early = this.fresh && listed && this.client.isLean ? this.pageUpTo(listed.head) : undefined;
+            const early = this.fresh && listed && this.client.lean ? this.pageUpTo(listed.head) : undefined;
             this.opened(await reply, early);
         } catch (refusal) {
             if (refusal.code === 404 && this.phase === 'opening') await this.preview();
@@ -187,8 +187,8 @@ export class Conversation {
 
     /* Show the group as it is now, if it may be read without joining. All of it is in `past`. */
     async preview() {
-        const { session, feat } = this.client;
-        if (this.direct || !feat.has('chat.archive')) return;
+        const { session } = this.client;
+        if (this.direct) return;
         const fields = { c: this.c, preview: true };
         const reply = await session.request('chat.get', fields).catch(() => null);
         if (this.phase !== 'opening') return;
@@ -240,7 +240,7 @@ export class Conversation {
      * receipts must always be requested. */
     async watchReceipts(s, th = 0) {
         const { client, c, chat, unwatched } = this;
-        const watched = th ? th === this.watchedThread : s <= unwatched.from || s > unwatched.to || !client.isLean;
+        const watched = th ? th === this.watchedThread : s <= unwatched.from || s > unwatched.to || !client.lean;
         if (watched || this.phase !== 'open') return;
         th = this.watchedThread = th || this.watchedThread;
         if (th && th !== chat.thread.th) chat.thread = { th, reads: new Map() };

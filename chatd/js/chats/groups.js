@@ -68,17 +68,16 @@ export class Groups {
     }
 
     /**
-     * The settings of a public or a private channel, as far as the server has them.
+     * The settings of a public or a private channel.
      * @param {boolean} open
      * @returns {Settings}
      */
     channelSettings(open) {
-        const recent = this.client.feat.has('chat.archive');
         return {
             history: 'all',
-            ...(open && { join: 'open' }),
-            ...(recent && { add: 'members', topic: 'members' }),
-            ...(recent && open && { preview: 'open' }),
+            add: 'members',
+            topic: 'members',
+            ...(open && { join: 'open', preview: 'open' }),
         };
     }
 

@@ -175,15 +175,14 @@ export function pendingOf({ pending = [], keywords = [], read, ranges } = {}) {
 export const keptIn = (row) => pendingOf(row).filter(({ kept, th }) => kept && !th).map(({ s }) => s);
 
 /**
- * How many unread messages of a chat mention me. Servers without thread read positions report only
- * `ment`, which also counts plain replies in followed threads.
- * @param {{ment?: number, mentions?: number, pending?: Pending[]}} row
+ * How many unread messages of a chat mention me.
+ * @param {{mentions?: number, pending?: Pending[]}} row
  */
-export const mentionsOf = (row) => pendingOf(row).length + (row.pending ? 0 : (row.mentions ?? row.ment ?? 0));
+export const mentionsOf = (row) => pendingOf(row).length + (row.pending ? 0 : (row.mentions ?? 0));
 
 /**
  * A chat's unread messages and mentions, without those in its threads.
- * @param {{unread?: number, ment?: number, mentions?: number, thread_unread?: number, thread_mentions?: number,
+ * @param {{unread?: number, mentions?: number, thread_unread?: number, thread_mentions?: number,
  *     pending?: Pending[]}} row
  */
 export const outsideThreads = (row) => ({

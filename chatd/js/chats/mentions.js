@@ -36,14 +36,6 @@ export class Mentions {
         this.client = client;
     }
 
-    get available() {
-        return this.client.feat.has('mention.mark');
-    }
-
-    get hasRanges() {
-        return this.client.feat.has('mark.range');
-    }
-
     /** The fields with which `send` and `call.join` leave earlier messages unread. */
     get sendFields() {
         return this.tracking || this.#keepsUnread ? { keep_unread: true } : {};
@@ -56,7 +48,7 @@ export class Mentions {
 
     /** From now on, messages with one of the user's keywords count as mentions. */
     searchKeywords() {
-        if (!this.tracking || !this.available || this.#searching) return;
+        if (!this.tracking || this.#searching) return;
         this.#searching = true;
         import('./keywords.js').then(
             ({ Keywords }) => (this.keywords = new Keywords(this.client)),
@@ -81,8 +73,7 @@ export class Mentions {
         const isOnScreen = ({ s }) => s >= first && s <= last;
         this.#release(c, this.#pendingIn(c, th).filter(isOnScreen));
         if (th) {
-            // Without ranges, the server has no way to tell which replies were skipped.
-            const moves = first <= th + 1 || (!this.hasRanges && this.firstUnseen(c, th) >= first);
+            const moves = first <= th + 1;
             one.seen.add(th, moves ? th : first, last);
             return moves;
         }

@@ -97,10 +97,6 @@ export class Activity {
         this.client = client;
     }
 
-    get available() {
-        return this.client.feat.has('activity');
-    }
-
     /**
      * A page of mentions and replies, the latest first.
      * @param {{c?: string, from?: string, kinds?: ('mention' | 'reply')[], per_thread?: boolean}} options -
@@ -167,7 +163,7 @@ export class Activity {
             ...(row.pending_threads ?? []),
             ...pendingOf(row).flatMap(({ th }) => th ?? []),
         ];
-        const threads = new Set(roots).size + (row.pending_threads ? 0 : (row.threads ?? 0));
+        const threads = new Set(roots).size;
         const kept = keptIn(row).length;
         const grouped = kept > 1 && this.client.titles.isDirect(row.c) ? kept - 1 : 0;
         return outsideThreads(row).mentions - grouped + this.markedUnread(row) + threads;
@@ -197,7 +193,7 @@ export class Activity {
         const known = this.#marked.get(row.c);
         if (known?.range === range)
             return known.seqs.filter((seq) => !pendingOf(row).some(({ s }) => s === seq));
-        if (!this.available || !this.client.session.online) return [];
+        if (!this.client.session.online) return [];
         const entry = { range, seqs: /** @type {number[]} */ ([]) };
         this.#marked.set(row.c, entry);
         this.#findMarked({ ...row }).then(
@@ -241,10 +237,6 @@ export class Saved {
         this.client = client;
     }
 
-    get available() {
-        return this.client.feat.has('saved');
-    }
-
     /** The list may have changed. */
     invalidate() {
         this.#stale = true;
@@ -263,7 +255,7 @@ export class Saved {
 
     async #load() {
         const { session } = this.client;
-        if (!this.#stale || this.#loading || !this.available || !session.online) return;
+        if (!this.#stale || this.#loading || !session.online) return;
         this.#stale = false;
         this.#loading = true;
         try {

@@ -77,7 +77,7 @@ export class SeenRanges {
             else client.read(c, to);
         }
         const range = this.#ranges.find(({ sent }) => !sent);
-        if (!range || this.#sending || !client.mentions.hasRanges) return;
+        if (!range || this.#sending) return;
         const { th, from, to } = range;
         let pause = GATHER_MS;
         this.#sending = range.sent = true;

@@ -37,14 +37,6 @@ export class Threads {
         this.known = new Map();
         /** The read position that was sent last. */
         this.marked = { c: '', th: 0, read: 0 };
-        /** @type {Map<string, {roots: Set<number>, count: number, reply: number, loading: boolean}>}
-         * By chat: its unread threads, when the inbox had this count and this latest reply. */
-        this.unreadRoots = new Map();
-    }
-
-    /** Whether each thread has its own read position. */
-    get hasPositions() {
-        return this.client.feat.has('thread.mark');
     }
 
     /** How many threads have unread replies, in all chats. */
@@ -53,53 +45,20 @@ export class Threads {
         let sum = 0;
         // In a channel, a keyword can make a thread pending that the user does not follow.
         for (const row of inbox.rows.values()) {
-            const { c, threads = 0, pending_threads: roots } = row;
-            if (!roots) sum += threads;
-            else if (titles.isDirect(c)) sum += roots.length;
+            const { c, threads = 0, pending_threads: roots = [] } = row;
+            if (titles.isDirect(c)) sum += roots.length;
             else sum += Math.max(Math.min(roots.length, threads), repliedIn(row).length);
         }
         return sum;
     }
 
     /**
-     * Whether a thread has unread replies. The client emits `chat` when the answer has been loaded.
+     * Whether a thread has unread replies.
      * @param {string} c
      * @param {number} th
      */
     isUnread(c, th) {
-        const row = this.client.inbox.rows.get(c);
-        if (row?.pending_threads) return row.pending_threads.includes(th);
-        if (!row?.threads) {
-            this.unreadRoots.delete(c);
-            return false;
-        }
-        const known = this.unreadRoots.get(c) ?? {
-            roots: new Set(),
-            count: 0,
-            reply: 0,
-            loading: false,
-        };
-        this.unreadRoots.set(c, known);
-        const reply = row.last?.th || row.last?.k === 'told' ? row.last.s : known.reply;
-        if (!known.loading && (known.count !== row.threads || known.reply !== reply)) {
-            Object.assign(known, { count: row.threads, reply, loading: true });
-            this.listUnread(c).then(
-                (roots) => {
-                    Object.assign(known, { roots: new Set(roots), loading: false });
-                    this.client.changed(c);
-                },
-                () =>
-                    setTimeout(() => Object.assign(known, { count: 0, loading: false }), RETRY_MS),
-            );
-        }
-        return known.roots.has(th);
-    }
-
-    /** The roots of a chat's unread threads, as far as they are known. @param {any} row @returns {number[]} */
-    rootsIn({ c, threads, pending_threads: roots }) {
-        if (roots || !threads) return roots ?? [];
-        this.isUnread(c, 0); // Below cluster level 10, they must be requested.
-        return [...(this.unreadRoots.get(c)?.roots ?? [])];
+        return this.client.inbox.rows.get(c)?.pending_threads?.includes(th) ?? false;
     }
 
     /** The roots of a chat's unread threads. @param {string} c @returns {Promise<number[]>} */
@@ -125,7 +84,7 @@ export class Threads {
         const { session } = this.client;
         const before = this.marked;
         const sent = before.c === c && before.th === th && before.read >= read;
-        if (sent || read <= th || !this.hasPositions || !session.online) return;
+        if (sent || read <= th || !session.online) return;
         const mark = (this.marked = { c, th, read });
         try {
             await session.request('thread.mark', mark);
@@ -143,10 +102,6 @@ export class Threads {
         const { head: read, threads = 0, pending_threads: roots = [] } = inbox.rows.get(c) ?? {};
         for (const th of new Set([...roots, ...(threads > 0 ? await this.listUnread(c) : [])]))
             if (th < read) await session.request('thread.mark', { c, th, read });
-    }
-
-    get able() {
-        return this.client.feat.has('chat.thread');
     }
 
     /** @param {string} c @param {number} th - the message that it hangs on */
@@ -198,9 +153,9 @@ export class Threads {
     async list(from) {
         const page = await this.client.session.request('threads', from ? { from } : {});
         const threads = page.threads.map(
-            async (/** @type {Record<string, any>} */ { new: unmarked, unread, ...thread }) => {
+            async (/** @type {Record<string, any>} */ { unread, ...thread }) => {
                 const pending = this.client.inbox.rows.get(thread.c)?.pending_threads;
-                const isNew = pending?.includes(thread.th) ?? Boolean(unread ?? unmarked);
+                const isNew = pending?.includes(thread.th) ?? Boolean(unread);
                 try {
                     return { ...thread, isNew, root: await this.message(thread.c, thread.th) };
                 } catch (/** @type {any} */ refusal) {
@@ -220,8 +175,7 @@ export class Threads {
      */
     async message(c, s) {
         const fields = this.client.conversations.get(c)?.readFields;
-        const replies = this.client.feat.has('activity') && { replies: true }; // It may be one.
-        const page = { c, ...fields, ...replies, from: s, limit: 1, fold: true };
+        const page = { c, ...fields, replies: true, from: s, limit: 1, fold: true };
         const [ev] = (await this.client.session.request('hist', page)).ev;
         if (ev?.s !== s) return null;
         return {

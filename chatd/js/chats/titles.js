@@ -1,5 +1,5 @@
-/* titles.js -- the names of groups. Inbox rows have them, except from servers before version 0.4.
- * Other names are requested when they are shown. */
+/* titles.js -- the names of groups. Inbox rows have them. Other names are requested when they are
+ * shown. */
 
 import { isBot, isDirect } from '../base/ids.js';
 import { t } from '../base/translate.js';
@@ -8,7 +8,7 @@ import { t } from '../base/translate.js';
  * @typedef {object} Kind - what lists need to know about a group besides its title
  * @property {boolean} [open] - anyone can join
  * @property {string[]} [users] - the members of a group without a title
- * @property {boolean} [direct] - it is a group direct message; servers before version 0.4 do not say
+ * @property {boolean} [direct] - it is a group direct message
  */
 
 /** @param {{settings?: {join?: string}, open?: boolean, users?: string[], direct?: boolean}} info @returns {Kind} */
@@ -54,7 +54,7 @@ export class Titles {
 
     /** Whether a chat is known to be a direct chat or a group DM. @param {string} c */
     isDirect(c) {
-        const { open, users, direct = users } = this.kind(c) ?? {};
+        const { open, direct } = this.kind(c) ?? {};
         return isDirect(c) || Boolean(direct && !open);
     }
 
@@ -98,9 +98,9 @@ export class Titles {
     async askOne(c) {
         this.open++;
         try {
-            const { session, inbox, feat } = this.client;
+            const { session, inbox } = this.client;
             // A search also finds messages in open groups that the user has not joined.
-            const preview = !inbox.rows.has(c) && feat.has('chat.archive');
+            const preview = !inbox.rows.has(c);
             const info = await session.request('chat.get', preview ? { c, preview } : { c });
             this.known.set(c, info.title ?? '');
             this.kinds.set(c, kindOf(info));

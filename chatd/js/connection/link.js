@@ -23,6 +23,8 @@ const WHY = {
     malformed: 'the token is not valid: it is empty or too long, or contains whitespace',
     banned: 'this user or device is not allowed to connect',
     version: 'the server uses an incompatible protocol version',
+    outdated:
+        'the server is too old: upgrade it to Parley 0.5 or later, and run `parley cluster upgrade`',
     replaced: 'this device connected from somewhere else; is another process using the same store?',
 };
 

@@ -3,7 +3,8 @@
  * States: 'connecting' -> 'online' -> 'waiting' (for the next attempt) -> 'connecting' ...
  * The state 'over' needs action from the user. `why` is then 'token', 'signin' (the browser's cookie
  * is missing or belongs to another user), 'factor' (a required second factor is missing), 'banned',
- * 'version' or 'replaced'. `deactivated` says whether the cause is a deactivated account.
+ * 'version' (this client is too old), 'outdated' (the server is) or 'replaced'. `deactivated` says
+ * whether the cause is a deactivated account.
  * The known front-ends are the page's own, those in each hello's `alt`, and those saved earlier. */
 
 import { Refusal, Wire } from './wire.js';
@@ -14,7 +15,15 @@ const ADDRESSES_MAX = 12;
 const SLOW_MS = 1000; // Sooner than that nothing is wrong.
 const STORE_AWAY = new Set([503, 504, 507]);
 const DEACTIVATED = 'this account is deactivated'; // It has no close code of its own.
-const ENDS = { 4500: 'version', 4501: 'token', 4502: 'factor', 4503: 'banned', 4505: 'version', 4510: 'replaced' };
+const CLOSE_OUTDATED = 4599; // Only this client uses it.
+const ENDS = { 4500: 'version', 4501: 'token', 4502: 'factor', 4503: 'banned', 4505: 'version', 4510: 'replaced', [CLOSE_OUTDATED]: 'outdated' };
+
+/* Whether these features are those of version 0.5 or later, with its upgrade finalized. */
+export const isSupported = ({ feat }) => feat?.includes('mark.range') ?? false;
+
+/* A namespace's hello is the same in version 0.4, so this tries an operation that 0.5 added. Without
+ * its fields, the request is refused at once, even while the nodes are unreachable. */
+const supportsStreams = (wire) => wire.request('stream.renew', {}).then(() => true, ({ t }) => t !== 'OP');
 
 export class Session {
     /* identity is {user, tok, dev, ua}, where ua is the client name. own is the URL of the page's
@@ -160,13 +169,17 @@ export class Session {
             // Whatever else it is, the server closes, and the code says whether to come back.
             if (refusal.code === 401) wire.end(4501, refusal.message);
             if (refusal.code === 403) wire.end(refusal.t === 'FACTOR' ? 4502 : 4503, refusal.message);
-            // While it starts, a front-end of 0.4 refuses namespaces this way, and blames the token.
-            if (refusal.code === 405) wire.end(4009, refusal.message);
         }
     }
 
-    greeted(wire, reply, tok) {
+    async greeted(wire, reply, tok) {
+        // Only a namespace may wait here, because a user's pushes follow the reply at once.
+        const supported = reply.namespace ? await supportsStreams(wire) : isSupported(reply);
         if (wire !== this.wire) return;
+        if (!supported) {
+            wire.end(CLOSE_OUTDATED, 'the server is older than version 0.5');
+            return;
+        }
         if (!tok && reply.user !== this.identity.user) {
             wire.end(4501, 'the cookie belongs to another user');
             return;

@@ -46,7 +46,7 @@ export class Encryption {
         this.keys.load = load;
     }
 
-    /** `off`, `allowed`, `default`, or briefly `unknown`; undefined if the server does not support encryption. */
+    /** `off`, `allowed`, `default`, or briefly `unknown`; undefined until the server has reported it. */
     get policy() {
         return this.keys.policy;
     }

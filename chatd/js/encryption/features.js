@@ -67,9 +67,8 @@ export class Features {
 
     /** Queues a copy of a message, with copies of its files. @param {string} from @param {number} s @param {string} to @param {string} key @param {any} [shown] */
     async forward(from, s, to, key, shown) {
-        const { session, encryption, uploads, feat } = this.client;
-        const replies = feat.has('activity') || undefined; // The message may be in a thread.
-        const page = { c: from, from: s, limit: 1, fold: true, replies };
+        const { session, encryption, uploads } = this.client;
+        const page = { c: from, from: s, limit: 1, fold: true, replies: true };
         const [ev] = (await session.request('hist', page)).ev;
         if (ev?.s !== s || ev.k !== 'msg' || ev.x || ev.b === undefined)
             throw new Refusal({

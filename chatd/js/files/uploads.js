@@ -70,10 +70,6 @@ export class Uploads {
         for (const draw of this.watchers.values()) draw();
     }
 
-    get able() {
-        return this.client.feat.has('files');
-    }
-
     /**
      * Hold files until their message is sent. False: some are gone when the page is.
      * @param {{file: Blob, media: LocalMedia}[]} files

@@ -96,7 +96,7 @@ export class DraftSync {
     }
 
     get #online() {
-        return this.client.session.online && this.client.feat.has('drafts') && !this.bases.closed;
+        return this.client.session.online && !this.bases.closed;
     }
 
     /** The user has changed a draft. @param {string} c @param {boolean} emptied */

@@ -12,23 +12,6 @@ const STREAMS_MAX = 100000; // In each of two generations.
 /** @param {any} error */
 export const isRestore = (error) => error?.reason === 'restored';
 
-/**
- * A front-end of 0.4 ignores `epoch`. So send `if_epoch` too, and drop it only if it reveals a restore.
- * @param {import('../connection/session.js').Session} session
- * @param {string} op
- * @param {{epoch?: number, if_epoch?: number, must?: string[]}} fields
- */
-export function requestWithEpoch(session, op, fields) {
-    const { epoch, must = [] } = fields;
-    if (!epoch || fields.if_epoch || must.includes('epoch')) return session.request(op, fields);
-    return session.request(op, { ...fields, if_epoch: epoch }).catch((first) => {
-        if (!isRestore(first)) throw first;
-        return session.request(op, { ...fields, must: [...must, 'epoch'] }).catch((second) => {
-            throw second.message.startsWith('epoch is listed in must') ? first : second;
-        });
-    });
-}
-
 /** Remembers in which epoch the program got each stream's positions, for plain numbers. */
 export class Epochs {
     /** @type {Map<string, Known>} */

@@ -21,7 +21,7 @@ const OTHER_FIELDS_BYTES = 160; // All but the stream's name, the key and the re
  * @property {number} [epoch] - of `expect`
  * @property {AbortSignal} [signal]
  *
- * @typedef {{last: number, duplicate: boolean, epoch?: number}} Appended
+ * @typedef {{last: number, duplicate: boolean, epoch: number}} Appended
  * @typedef {Append & {bytes: number, resolve: (result: Appended) => void, reject: (error: unknown) => void}} Waiting
  */
 
@@ -35,7 +35,6 @@ const hasKeys = (batch) => batch.length > 1 && batch[0].key !== undefined;
 const keysOf = (batch) => ({
     keys: batch.map(({ key }) => key),
     counts: batch.map(({ records }) => records.length),
-    must: ['keys'],
 });
 
 /** Returns a signal that aborts once nobody waits for the batch. @param {Append[]} batch */
@@ -68,7 +67,7 @@ export class Producer {
         return new Promise((resolve, reject) => {
             let bytes = records.reduce((sum, record) => sum + record.length + '"",'.length, 0);
             if (key !== undefined) bytes += bytesOf(key) + ',1000,'.length;
-            if (expect) bytes += bytesOf({ expect, epoch, if_epoch: epoch });
+            if (expect) bytes += bytesOf({ expect, epoch });
             checkBytes(this.overhead + bytes);
             const waiting = { records, key, expect, epoch, signal, bytes, resolve, reject };
             this.queue.add(waiting);
@@ -97,7 +96,7 @@ export class Producer {
         this.busy = false;
     }
 
-    /** @param {Waiting[]} batch @param {{first: number, last: number} & Partial<Appended>} reply */
+    /** @param {Waiting[]} batch @param {Appended & {first: number}} reply */
     acknowledge(batch, { first, last: end, duplicate = false, epoch }) {
         let [last, count] = [first - 1, 0];
         for (const append of batch) {
@@ -106,9 +105,7 @@ export class Producer {
             count++;
             if (last >= end) break;
         }
-        // A front-end of 0.4 returns no epoch, and takes only one key.
-        if (epoch === undefined) this.keysMax = 1;
-        else if (count < batch.length || count >= this.keysMax) this.keysMax = 2 * count;
+        if (count < batch.length || count >= this.keysMax) this.keysMax = 2 * count;
     }
 
     /** @param {Waiting[]} batch @param {unknown} error */

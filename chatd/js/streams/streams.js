@@ -7,7 +7,7 @@ import { checkSize, Link } from '../connection/link.js';
 import { isTemporary, Refusal } from '../connection/wire.js';
 import { Memory, Store } from '../storage/store.js';
 import { savedPosition, SharedConsumer, SoleConsumer } from './consumer.js';
-import { Epochs, isRestore, requestWithEpoch } from './epochs.js';
+import { Epochs, isRestore } from './epochs.js';
 import { feedPages, followPages, readPages } from './pages.js';
 import { Producer } from './producer.js';
 import { encodeRecord, prefixPart, StreamRecord } from './record.js';
@@ -22,7 +22,6 @@ import { encodeRecord, prefixPart, StreamRecord } from './record.js';
  * @typedef {number | string} Position
  */
 
-const BASIC_OPS = ['append', 'read', 'follow', 'commit', 'info', 'list', 'retention'];
 const SAVE_TIMEOUT_MS = 10000; // For a commit in the background or on a stop.
 const WAITING_MAX = 10000; // Appends without a result.
 const PRODUCERS_MAX = 100000; // A new producer uses a little quota, so idle ones are kept.
@@ -42,8 +41,6 @@ export class Streams extends Link {
     epochs = new Epochs();
     /** @private @type {Set<SoleConsumer | SharedConsumer>} */
     running = new Set();
-    /** The operations that the cluster is known to support. @private */
-    supported = new Set(BASIC_OPS.map((op) => `stream.${op}`));
     refusalsMax = 60;
 
     /**
@@ -82,11 +79,11 @@ export class Streams extends Link {
 
     /**
      * Like append(), but also returns the cursor, and whether an earlier call or attempt had stored
-     * the key. With a front-end of version 0.4, the cursor is only the position.
+     * the key.
      * @param {string} stream
      * @param {unknown[]} records
      * @param {CallOptions & {key?: string, expect?: Position}} [options]
-     * @returns {Promise<{position: number, cursor: Position, duplicate: boolean}>}
+     * @returns {Promise<{position: number, cursor: string, duplicate: boolean}>}
      */
     async appendWithResult(stream, records, { key, expect, signal, ...others } = {}) {
         rejectUnknown(others);
@@ -104,8 +101,11 @@ export class Streams extends Link {
                 producer.add({ records: encoded, key: key ?? undefined, signal: ended, ...at }),
             );
             this.epochs.note(stream, last, epoch);
-            const cursor = epoch ? `${last}@${epoch}` : last;
-            return { position: last, cursor, duplicate: Boolean(key && duplicate) };
+            return {
+                position: last,
+                cursor: `${last}@${epoch}`,
+                duplicate: Boolean(key && duplicate),
+            };
         } finally {
             this.waiting--;
         }
@@ -243,7 +243,7 @@ export class Streams extends Link {
      */
     async info(stream, { epoch, signal, ...others } = {}) {
         rejectUnknown(others);
-        const fields = epoch ? { stream, epoch, must: ['epoch'] } : { stream };
+        const fields = epoch ? { stream, epoch } : { stream };
         const info = await this.call('stream.info', fields, signal);
         this.epochs.note(stream, info.last, info.epoch);
         return info;
@@ -331,24 +331,12 @@ export class Streams extends Link {
      * @param {AbortSignal} [signal]
      * @returns {Promise<any>}
      */
-    async send(op, fields, signal) {
-        const { session, supported } = this;
-        let refusals = 0;
+    send(op, fields, signal) {
         const mayRetry = (/** @type {any} */ error) => {
             if (isRestore(error)) this.epochs.reported(fields.stream);
-            if (error.t !== 'OP') return isTemporary(error);
-            // A front-end of 0.4 lacks the newer operations, so try the others.
-            if (!supported.has(op) && ++refusals >= session.addresses().length) return false;
-            if (session.online) session.drain({});
-            return true;
+            return isTemporary(error);
         };
-        const reply = await this.retry(
-            () => requestWithEpoch(session, op, fields),
-            signal,
-            mayRetry,
-        );
-        supported.add(op);
-        return reply;
+        return this.retry(() => this.session.request(op, fields), signal, mayRetry);
     }
 
     /**

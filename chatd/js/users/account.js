@@ -16,8 +16,7 @@ export class Account {
     }
 
     get able() {
-        const { feat, session } = this.client;
-        return !session.identity.tok && feat.has('me.password');
+        return !this.client.session.identity.tok;
     }
 
     /* Whom the identity provider lets in begins no other way in. */
@@ -35,8 +34,7 @@ export class Account {
         if (this.login || !this.able) return this.login;
         const known = await this.client.session.request('me.sessions', {}).catch(() => null);
         const login = known === null ? null : (known.login ?? '');
-        if (login === '' && this.client.feat.has('me.passkeys'))
-            await this.passkeys().catch(() => 0);
+        if (login === '') await this.passkeys().catch(() => 0);
         this.login = login;
         this.provided = known?.oidc ?? false;
         this.managed = known?.ldap ?? false;

@@ -8,13 +8,8 @@ export class Blocks {
         this.users = new Set();
     }
 
-    get able() {
-        return this.client.feat.has('me.block');
-    }
-
     /** After hello: what changed meanwhile was not pushed. */
     async load() {
-        if (!this.able) return;
         try {
             const { users } = await this.client.session.request('me.blocks', {});
             this.users = new Set(users);

@@ -18,11 +18,10 @@ export class Organization {
     }
 
     get editable() {
-        return this.client.rank === 'admin' && this.client.feat.has('org.set');
+        return this.client.rank === 'admin';
     }
 
     async load() {
-        if (!this.client.feat.has('org.get')) return;
         const profile = await this.client.session.request('org.get', {}).catch(() => null);
         if (profile !== null) this.learn(profile); // Otherwise the next connection tries again.
     }

@@ -1,8 +1,8 @@
 /* people.js -- what users tell of themselves: names, status, pictures; asked for when they are shown.
  *
  * An id stays the key; a name is for people, and two may have the same. Of people who are watched the
- * server tells when they change theirs; of others it is asked for again after OLD_MS. A server without profiles is asked nothing, and
- * everybody goes by their id. What was known is kept in the store, so that a reload begins with it. */
+ * server tells when they change theirs; of others it is asked for again after OLD_MS.
+ * What was known is kept in the store, so that a reload begins with it. */
 
 import { isVisible } from '../base/ids.js';
 
@@ -61,7 +61,7 @@ export function oneLine(text) {
 
 export class People {
     /**
-     * @param {{me: string, session: import('../connection/session.js').Session, feat: Set<string>,
+     * @param {{me: string, session: import('../connection/session.js').Session,
      *     store: import('../storage/store.js').Store, emit(what: string): void, now(): number}} client
      */
     constructor(client) {
@@ -134,9 +134,7 @@ export class People {
 
     /** Ask for those who wait; called again when the client is online again. */
     ask() {
-        const { session, feat } = this.client;
-        if (!session.online) return;
-        if (!feat.has(OP)) this.queue.clear();
+        if (!this.client.session.online) return;
         for (const user of this.queue) {
             if (this.asked.size >= AT_ONCE) return;
             this.queue.delete(user);

@@ -49,10 +49,6 @@ export class Prefs {
         this.#take(client.store.get('prefs') ?? {});
     }
 
-    get available() {
-        return this.client.feat.has('me.prefs');
-    }
-
     /** @param {any} prefs */
     #take({
         sections,
@@ -89,7 +85,7 @@ export class Prefs {
 
     /** Reads them again. If that fails, the next connection does. */
     load() {
-        if (!this.available || this.#loadQueued) return;
+        if (this.#loadQueued) return;
         this.#loadQueued = true;
         this.#request(() => {
             this.#loadQueued = false;

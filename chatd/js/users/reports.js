@@ -11,7 +11,7 @@ export class Reports {
     }
 
     get able() {
-        return this.client.rank === 'admin' && this.client.feat.has('reports');
+        return this.client.rank === 'admin';
     }
 
     /** A page of those that nobody closed. @param {number} [before] */

@@ -11,8 +11,7 @@ import { labeledName } from '../users/names.js';
 /** @import { Refusal } from '../../js/base/types.js' */
 
 /** @param {import('../../js/client.js').Client} client @param {string} user */
-export const mayRemoveBot = ({ rank, feat }, user) =>
-    rank === 'admin' && feat.has('bot.remove') && isBot(user);
+export const mayRemoveBot = ({ rank }, user) => rank === 'admin' && isBot(user);
 
 /** @param {import('../../js/client.js').Client} client @param {string} user */
 export async function removeBot(client, user) {
@@ -35,7 +34,6 @@ export async function removeBot(client, user) {
  * @param {import('../../js/chats/conversation.js').Conversation} [group]
  */
 export const mayAdoptBot = (client, user, group) =>
-    client.feat.has('bot.adopt') &&
     Boolean(client.people.of(user).suspended) &&
     (group ? group.manages && !client.isGuest : client.rank === 'admin');
 

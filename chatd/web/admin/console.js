@@ -10,10 +10,10 @@ import { loaded } from '../ui/dialogs.js';
 /** @import { View } from '../ui/view_host.js' */
 
 /** @param {Client} client */
-export const hasConsole = ({ rank, feat }) => rank === 'admin' && feat.has('admin.users');
+export const hasConsole = ({ rank }) => rank === 'admin';
 
 /** @param {Client} client */
-export const mayInvite = ({ rank, feat }) => rank === 'admin' && feat.has('invite.new');
+export const mayInvite = ({ rank }) => rank === 'admin';
 
 /** @param {Client} client @returns {Promise<unknown>} */
 export const organizationDialog = async (client) =>

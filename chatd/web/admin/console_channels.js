@@ -92,7 +92,6 @@ export function channelsScreen(app) {
             await client.groups.delete(c);
             list.remove(channel);
         };
-        const able = client.feat.has('chat.archive');
         return [
             {
                 label: t('Message retention'),
@@ -100,11 +99,11 @@ export function channelsScreen(app) {
             },
             { label: t('Change owner'), act: () => ownerDialog(client, channel) },
             member && { label: t('Export chat\u2026'), act: () => exportChat(app, c) },
-            able && {
+            {
                 label: archived ? t('Unarchive channel') : t('Archive channel'),
                 act: attempt(app, archive),
             },
-            able && { label: t('Delete channel'), act: attempt(app, remove), danger: true },
+            { label: t('Delete channel'), act: attempt(app, remove), danger: true },
         ];
     };
     /** @param {OpenGroup} channel */

@@ -21,18 +21,18 @@ import { attempt, entry, formDialog, List, named } from './console_parts.js';
 
 const COUNT_MAX = 500; // The server's limits.
 const BYTES_MAX = 128 * 1024;
-const PART_BYTES = 45000; // Per request. It is the limit of a whole image until an upgrade is finalized.
+const PART_BYTES = 45000; // Per request.
 const NAME_BYTES_MAX = 60;
 const NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}_+-]*$/u;
 const SIDE_PX = 96; // Even an uncompressed PNG of this size fits, so transparency is never lost.
 
 /**
  * Returns the image's parts in base64. A GIF that fits stays as it is, since it may be animated.
- * @param {Blob} file @param {number} bytesMax
+ * @param {Blob} file
  */
-async function prepare(file, bytesMax) {
+async function prepare(file) {
     const scaled = await shrink(file, false, SIDE_PX); // This also refuses what is not an image.
-    if (file.size > bytesMax || (await file.slice(0, 3).text()) !== 'GIF') return [scaled];
+    if (file.size > BYTES_MAX || (await file.slice(0, 3).text()) !== 'GIF') return [scaled];
     const bytes = new Uint8Array(await file.arrayBuffer());
     const parts = [];
     for (let at = 0; at < bytes.length; at += PART_BYTES)
@@ -41,8 +41,8 @@ async function prepare(file, bytesMax) {
 }
 
 /** @param {Client} client @param {string} name @param {Blob} file */
-async function upload({ feat, session }, name, file) {
-    const parts = await prepare(file, feat.has('emoji.large') ? BYTES_MAX : PART_BYTES);
+async function upload({ session }, name, file) {
+    const parts = await prepare(file);
     for (const [i, data] of parts.entries()) {
         const more = i < parts.length - 1;
         await session.request('emoji.add', { name, data, offset: i * PART_BYTES, more });

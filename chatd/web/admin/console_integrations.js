@@ -173,7 +173,6 @@ export function integrationsScreen(app) {
                 <button
                     type="button"
                     class="secondary"
-                    ?disabled=${!client.feat.has(all[kind].op)}
                     @click=${() => createDialog(client, kind, reload)}
                 >
                     ${glyph('plus')} ${all[kind].title}

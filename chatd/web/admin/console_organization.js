@@ -70,8 +70,7 @@ class OrganizationForm {
                 <span>${t('Organization name')}</span>
                 <input name="name" value=${this.name} @input=${checkBytes(NAME_BYTES_MAX)} />
             </label>
-            ${this.channels()}
-            ${this.client.feat.has('meeting_link') ? this.meetingField() : nothing}
+            ${this.channels()} ${this.meetingField()}
             <p class="why" role="alert">${this.error}</p>
             <div class="buttons"><button class="primary" type="submit">${t('Save')}</button></div>
         </form>`;

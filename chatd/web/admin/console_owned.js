@@ -7,10 +7,10 @@ import { html, t } from './console_kit.js';
  * @param {import('../../js/client.js').Client} client
  * @param {string[]} users
  */
-export async function ownerWarning({ session, feat }, users) {
+export async function ownerWarning({ session }, users) {
     const titles = [];
     let [hidden, more] = [0, false];
-    for (const user of feat.has('user.owned') ? users : []) {
+    for (const user of users) {
         const owned = await session.request('user.owned', { user });
         titles.push(...owned.titles);
         hidden += owned.hidden;

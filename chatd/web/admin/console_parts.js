@@ -137,13 +137,12 @@ export const retentionWarning = (days) =>
     );
 
 /**
- * Says how much a new policy would delete at once. Empty if that is nothing, or the server cannot tell.
+ * Says how much a new policy would delete at once. Empty if that is nothing.
  * @param {Client} client
  * @param {{kind: string} | {c: string}} target
  * @param {number} [days]
  */
-export async function retentionLoss({ feat, session }, target, days) {
-    if (!feat.has('retention.count')) return '';
+export async function retentionLoss({ session }, target, days) {
     const { events, partial } = await session.request('retention.count', { ...target, days });
     const n = `${events.toLocaleString()}${partial ? '+' : ''}`;
     return events > 0 || partial ? t('Messages and events to delete now: {n}', { n }) : '';

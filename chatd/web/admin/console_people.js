@@ -30,7 +30,7 @@ async function setActive({ app, totals }, user, active) {
 
 /** These also work for a deactivated user. @param {App} app @param {Account} user */
 function identityActions(app, user) {
-    const { feat, session } = app.client;
+    const { session } = app.client;
     const logOut = () =>
         logOutDialog(labeledName(app.client, user.u, user.name), [user], async (fields) => {
             await session.request('user.logout', { user: user.u, ...fields });
@@ -38,9 +38,8 @@ function identityActions(app, user) {
         });
     const isLocal = user.joined !== undefined && !user.ldap;
     return [
-        feat.has('user.login') &&
-            isLocal && { label: t('Change login'), act: () => loginDialog(app, user) },
-        feat.has('user.logout') && { label: t('Log out everywhere'), act: logOut },
+        isLocal && { label: t('Change login'), act: () => loginDialog(app, user) },
+        { label: t('Log out everywhere'), act: logOut },
     ];
 }
 
@@ -76,7 +75,7 @@ function actionsFor(people, user) {
     return [
         role('admin', t('Make administrator'), promotion),
         role('member', t('Make member')),
-        client.feat.has('guests') && role('guest', t('Make guest')),
+        role('guest', t('Make guest')),
         mayReset(client, user.u) && {
             label: t('Reset password'),
             act: () => resetDialog(client, user.u),
@@ -93,7 +92,7 @@ function actionsFor(people, user) {
 /** @param {People} people */
 function actionsForSelection(people) {
     const { app, selection } = people;
-    const { feat, session } = app.client;
+    const { session } = app.client;
     const { who } = selection;
     const users = [...selection.users.values()]; // The selection may change before a dialog opens.
     const question = t('Apply this to {who}?', { who });
@@ -111,10 +110,8 @@ function actionsForSelection(people) {
     const deactivate = () => selection.run(users, (user) => setActive(people, user, false));
     return [
         action(t('Make member'), (user) => setRole(people, user, 'member')),
-        ...(feat.has('guests')
-            ? [action(t('Make guest'), (user) => setRole(people, user, 'guest'))]
-            : []),
-        ...(feat.has('user.logout') ? [{ label: t('Log out everywhere'), act: logOut }] : []),
+        action(t('Make guest'), (user) => setRole(people, user, 'guest')),
+        { label: t('Log out everywhere'), act: logOut },
         action(t('Reactivate'), (user) => setActive(people, user, true)),
         {
             label: t('Deactivate'),

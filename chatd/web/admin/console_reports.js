@@ -51,11 +51,7 @@ function actionsFor(app, list, report) {
             act: (/** @type {Event} */ event) => silenceMenu(client, u, event),
         },
         { label: t('Deactivate'), act: attempt(app, deactivateAuthor), danger: true },
-        client.feat.has('report.delete') && {
-            label: t('Delete message'),
-            act: attempt(app, remove),
-            danger: true,
-        },
+        { label: t('Delete message'), act: attempt(app, remove), danger: true },
     ];
 }
 

@@ -56,15 +56,15 @@ export class Console {
         const { open } = this.app.client.reports;
         const labels = {
             people: t('People'),
-            ...(this.app.client.feat.has('usergroups') && { usergroups: t('User groups') }),
+            usergroups: t('User groups'),
             invitations: t('Invitations'),
             channels: t('Channels'),
             integrations: t('Integrations'),
-            ...(this.app.client.feat.has('emoji.add') && { emoji: t('Emoji') }),
+            emoji: t('Emoji'),
             reports: open > 0 ? `${t('Reports')} (${open})` : t('Reports'),
             settings: t('Settings'),
             audit: t('Audit log'),
-            ...(this.app.client.feat.has('admin.health') && { health: t('Health') }),
+            health: t('Health'),
         };
         return html`<div class="console-tabs">
                 ${tabs(t('Admin console'), labels, this.tab, (tab) => this.choose(tab))}

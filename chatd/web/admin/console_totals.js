@@ -18,8 +18,7 @@ export class Totals {
 
     /** @param {import('../app/app.js').App} app */
     async load(app) {
-        const { feat, session } = app.client;
-        if (!feat.has('admin.users.count')) return;
+        const { session } = app.client;
         const counts = { admins: 0, members: 0, guests: 0, deactivated: 0 };
         /** @type {string | undefined} */
         let from;

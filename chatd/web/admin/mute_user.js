@@ -7,7 +7,7 @@ import { showMenu } from '../ui/menu.js';
 import { pauses } from '../ui/time.js';
 
 /** @param {import('../../js/client.js').Client} client @returns {boolean} */
-export const maySilence = ({ rank, feat }) => rank === 'admin' && feat.has('user.silence');
+export const maySilence = ({ rank }) => rank === 'admin';
 
 /**
  * @param {import('../../js/client.js').Client} client

@@ -63,7 +63,6 @@ export const PAGES = {
                 return new Directory(app, q, invite);
             });
         },
-        available: ({ feat }) => feat.has('user.find'),
         link: { icon: 'people', label: () => t('People') },
     },
     admin: {

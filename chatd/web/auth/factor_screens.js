@@ -6,9 +6,6 @@ import { t } from '../i18n/i18n.js';
 import { loaded } from '../ui/dialogs.js';
 import { card } from './steps.js';
 
-/** @param {import('../../js/client.js').Client} client */
-export const mayUseSecondFactor = ({ account, feat }) => account.chooses && feat.has('factor');
-
 /** @param {import('../ui/kit.js').Show} show */
 export const secondFactorSettings = async (show) =>
     (await loaded(import('./second_factor.js')))?.secondFactorSettings(show);

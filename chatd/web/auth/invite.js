@@ -123,8 +123,7 @@ function inviteFields(client, offersChannel) {
             ${amount(t('Number of people'), 'uses', 10, PEOPLE_MAX)}
             ${amount(t('Days until it expires'), 'days', 7, DAYS_MAX)}
         </div>
-        ${offersChannel ? labeled(t('Add them to'), channel) : nothing}
-        ${client.feat.has('guests') ? guests : nothing}`;
+        ${offersChannel ? labeled(t('Add them to'), channel) : nothing} ${guests}`;
 }
 
 /** Returns the two lines of its row. @param {import('../../js/client.js').Client} client @param {Invite} invite @param {string | null} here */

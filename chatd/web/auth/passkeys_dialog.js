@@ -17,7 +17,7 @@ import { makePasskey, passkeysWork } from './webauthn.js';
 
 /** @param {import('../../js/client.js').Client} client */
 export function mayAddPasskey(client) {
-    return client.account.chooses && client.feat.has('me.passkeys') && passkeysWork();
+    return client.account.chooses && passkeysWork();
 }
 
 /** @param {import('../../js/client.js').Client} client @param {import('../ui/kit.js').Show} show */

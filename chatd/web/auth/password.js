@@ -71,10 +71,10 @@ async function save(client, { login, old, password }) {
 
 /** My name, to log in with; '' when I have none, or somebody else is called so.
  * @param {import('../../js/client.js').Client} client */
-async function freeName({ me, feat, people }) {
+async function freeName({ me, people }) {
     await people.load([me]);
     const name = people.name(me);
-    if (name === me || !feat.has('user.find')) return '';
+    if (name === me) return '';
     const found = await people.find(name, SAME_MAX).catch(() => null);
     const others = found?.filter((one) => one.user !== me && plain(one.name) === plain(name));
     return others?.length === 0 ? name : '';

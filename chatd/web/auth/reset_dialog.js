@@ -10,8 +10,7 @@ import { untilTime } from '../ui/time.js';
 import { labeledName } from '../users/names.js';
 
 /** @param {import('../../js/client.js').Client} client @param {string} user @returns {boolean} */
-export const mayReset = ({ rank, feat }, user) =>
-    rank === 'admin' && feat.has('user.reset') && isAccount(user);
+export const mayReset = ({ rank }, user) => rank === 'admin' && isAccount(user);
 
 /** @param {import('../../js/client.js').Client} client @param {string} user */
 export function resetDialog(client, user) {
@@ -36,7 +35,7 @@ export function resetDialog(client, user) {
     };
     const dialog = showDialog(t('Reset password for {who}', { who: name }), () => [
         hint(text),
-        form(client.feat.has('factor') ? option : nothing, t('Create link'), create),
+        form(option, t('Create link'), create),
         link ? copyField(t('Link'), link) : nothing,
         status(note),
     ]);

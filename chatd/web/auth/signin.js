@@ -82,6 +82,10 @@ const ends = () => ({
         t('Parley is out of date'),
         t('The server is running a newer version. Reload the page.'),
     ],
+    outdated: [
+        t('The server is out of date'),
+        t('Ask your administrator to upgrade it to Parley 0.5 or later.'),
+    ],
     replaced: [
         t('Parley is open somewhere else'),
         t(
@@ -99,7 +103,7 @@ export function overView(why, signOut, deactivated = false) {
     }
     const known = ends();
     const [title, text] = known[why === 'token' && !signOut ? 'signin' : why] ?? known.banned;
-    const again = { replaced: t('Use Parley here'), version: t('Reload') }[why];
+    const again = { replaced: t('Use Parley here'), version: t('Reload'), outdated: t('Reload') }[why];
     const buttons = [];
     if (why === 'token' && signOut) buttons.push(pasteForm());
     if (again) buttons.push(button(again, reload, 'primary'));

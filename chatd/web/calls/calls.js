@@ -49,10 +49,6 @@ export class Calls {
         this.timer = 0;
     }
 
-    get able() {
-        return ['call', 'note.to', 'key'].every((name) => this.client.feat.has(name));
-    }
-
     /** Whether somebody talks, or is about to. */
     get busy() {
         return this.call !== null && this.call.phase !== 'over';

@@ -11,8 +11,7 @@ export const BEAT_MS = 1000; // How often a call checks its timeouts.
 export const REPEAT_MS = 4000; // The time between offers.
 
 /** Returns the TURN servers, if any. @param {import('../../js/client.js').Client} client */
-export async function relaysOf({ session, feat }) {
-    if (!feat.has('turn')) return [];
+export async function relaysOf({ session }) {
     return (await session.request('turn', {}).catch(() => ({ servers: [] }))).servers;
 }
 

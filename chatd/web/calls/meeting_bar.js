@@ -46,10 +46,6 @@ export class Meet {
         this.begun = new Map();
     }
 
-    get able() {
-        return this.app.client.feat.has('call.join');
-    }
-
     /** The call that I am in, or null. */
     get meeting() {
         return this.view?.meeting ?? null;
@@ -152,7 +148,7 @@ export class Meet {
     banner() {
         const { client, active, trust } = this.app;
         const there = this.there(active.c);
-        if (there.length === 0 || this.meeting?.c === active.c || !this.able) return nothing;
+        if (there.length === 0 || this.meeting?.c === active.c) return nothing;
         const closed = whyClosed(active) !== '' || trust.notice?.blocks;
         const names = listNames(there.map(({ u }) => withLabel(client.people.face(u))));
         const text = tn('{names} is in a call', '{names} are in a call', there.length, { names });

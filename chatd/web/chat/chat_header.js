@@ -38,9 +38,7 @@ function subtitle({ client }, { c, direct, info }) {
 function callButton({ calls, client, meet, trust }, one) {
     const { c, direct } = one;
     const peer = direct ? peerOf(c, client.me) : '';
-    const able = direct
-        ? calls.able && peer !== client.me && !isBot(peer)
-        : meet.able && meet.there(c).length === 0;
+    const able = direct ? peer !== client.me && !isBot(peer) : meet.there(c).length === 0;
     const open = whyClosed(one) === '' && !trust.notice?.blocks;
     if (!able || !open || calls.busy || client.session.trouble) return nothing;
     /** @param {boolean} video */
@@ -107,7 +105,7 @@ export function chatHeader(app, one) {
     const open = () => hasDetails(client, c) && app.toggleDetails();
     const classes = hasDetails(client, c) ? 'bar-title opens-details' : 'bar-title';
     const title = client.title(c) ?? '\u2026';
-    const hasMenu = client.feat.has('chat.mine') && client.inbox.rows.has(c);
+    const hasMenu = client.inbox.rows.has(c);
     return html`${backButton(app, c)}
         <span class="face is-${kindOf(client, c)}">
             ${chatIcon(client, c)}${state ? html`<span class="presence ${state}"></span>` : nothing}

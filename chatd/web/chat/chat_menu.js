@@ -21,7 +21,7 @@ import { PinsView } from './pins.js';
 export function chatMenu(app, c, event) {
     const { client } = app;
     const row = client.inbox.rows.get(c);
-    if (!row || !client.feat.has('chat.mine')) return;
+    if (!row) return;
     /** @param {object} fields */
     const set = (fields) => () => change(client, c, fields);
     /** @param {object} fields */
@@ -55,7 +55,7 @@ export function chatMenu(app, c, event) {
                 app.openPage('search', { c }),
             ),
             item(true, 'calendar', t('Jump to date\u2026'), () => app.jumpToDate(c)),
-            item(client.feat.has('pins'), 'pin', t('Pinned messages'), pins),
+            item(true, 'pin', t('Pinned messages'), pins),
             item(!isDirect(c), 'people', t('Members and settings'), details),
         ],
         [
@@ -63,13 +63,13 @@ export function chatMenu(app, c, event) {
             item(!unread, 'unread', t('Mark as unread'), away({ unseen: true })),
             item(muted, 'mute', t('Unmute'), set({ mute: false })),
             item(!muted, 'mute', t('Mute\u2026'), (chosen) => muteMenu(client, c, chosen)),
-            item(client.feat.has('push'), 'bell', t('Notify me about\u2026'), (chosen) =>
+            item(true, 'bell', t('Notify me about\u2026'), (chosen) =>
                 ruleMenu(client, row, chosen),
             ),
         ],
         [
             item(true, 'top', row.pin ? t('Unpin') : t('Pin to top'), set({ pin: !row.pin })),
-            item(client.prefs.available, 'folder', t('Move to section\u2026'), (chosen) =>
+            item(true, 'folder', t('Move to section\u2026'), (chosen) =>
                 moveMenu(client, row, chosen),
             ),
             item(true, 'hide', t('Hide until the next message'), away({ hide: true })),

@@ -53,8 +53,7 @@ export class PinBar {
     /* Ask again when a message was pinned, edited or deleted. */
     draw() {
         const { one, app } = this;
-        if (one?.phase !== 'open' || !app.client.session.online || !app.client.feat.has('pins'))
-            return;
+        if (one?.phase !== 'open' || !app.client.session.online) return;
         const asOf = pinsVersion(one);
         if (asOf !== this.asOf) this.load(one, asOf);
         this.asOf = asOf;

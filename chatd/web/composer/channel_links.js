@@ -61,7 +61,7 @@ export class ChannelLinks {
         update();
         clearTimeout(this.timer);
         // The server must not learn what is typed into an encrypted chat.
-        if (this.composer.confidential || !this.client.feat.has('chat.find')) return;
+        if (this.composer.confidential) return;
         this.timer = setTimeout(async () => {
             /** @type {{c: string, title: string}[]} */
             const groups = await this.client.groups.find(wanted, SUGGESTED_MAX).catch(() => []);

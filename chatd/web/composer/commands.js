@@ -53,18 +53,13 @@ export class Commands {
 
     /** Whether there are any where one writes. */
     get able() {
-        const { app, one, edited, encrypted } = this.composer;
-        return (
-            one !== null && !one.direct && !edited && !encrypted && app.client.feat.has('command')
-        );
+        const { one, edited, encrypted } = this.composer;
+        return one !== null && !one.direct && !edited && !encrypted;
     }
 
-    get reminds() {
-        return !this.composer.edited && this.composer.app.client.feat.has('timer.remind');
-    }
-
-    get polls() {
-        return !this.composer.edited && this.composer.app.client.feat.has('poll.get');
+    /** Whether /remind and /poll are offered. */
+    get hasBuiltIns() {
+        return !this.composer.edited;
     }
 
     /** @param {string} wanted @param {import('./autocomplete.js').Show} show */
@@ -73,9 +68,9 @@ export class Commands {
         let found = this.able
             ? await this.groups.commands(this.composer.one.c).catch(() => [])
             : [];
-        if (this.reminds && !found.some(({ name }) => name === REMIND))
+        if (this.hasBuiltIns && !found.some(({ name }) => name === REMIND))
             found = [...found, { name: REMIND, help: t('New reminder') }];
-        if (this.polls && !found.some(({ name }) => name === POLL))
+        if (this.hasBuiltIns && !found.some(({ name }) => name === POLL))
             found = [...found, { name: POLL, help: t('Create poll') }];
         /** @param {{name: string, help: string}} command */
         const line = ({ name, help }) => ({
@@ -159,7 +154,7 @@ export class Commands {
         const toBot = one.c === app.client.direct(REMINDER_BOT); // It reads no messages.
         const command =
             commandOf(typed) ?? (toBot ? { name: REMIND, text: unescaped(typed) } : null);
-        if (command?.name === REMIND && this.reminds) this.remind(typed, command.text);
+        if (command?.name === REMIND && this.hasBuiltIns) this.remind(typed, command.text);
         else if (command) this.ask(typed, command);
         return command !== null;
     }
@@ -190,7 +185,7 @@ export class Commands {
             const why = unknown
                 ? t('/{name} is not a command in this chat.', { name })
                 : whyNot(refusal);
-            const isPoll = unknown && name === POLL && this.polls;
+            const isPoll = unknown && name === POLL && this.hasBuiltIns;
             if (text || !isPoll) this.composer.giveBack(one, typed);
             if (isPoll)
                 return lazyDialog(t('Create poll'), import('./poll_form.js'), (forms, dialog) =>

@@ -216,8 +216,7 @@ export class Composer {
 
     /* Whether files can be sent from here now. */
     get takesFiles() {
-        const { able } = this.app.client.uploads;
-        return able && this.one !== null && !this.edited && whyClosed(this.one) === '';
+        return this.one !== null && !this.edited && whyClosed(this.one) === '';
     }
 
     /* On a phone the keyboard would cover the chat before it was seen. */
@@ -296,8 +295,8 @@ export class Composer {
         const fenced = insideFence(area.value.trimEnd()) && !byTouch();
         const later = t('Schedule for later');
         const schedule = () => timerDialog(later, (screens, dialog) => screens.scheduleForm(this, dialog));
-        const schedules = filled && !speaks && !this.edited && this.app.client.feat.has('timer.send');
-        const broadcasts = this.one && this.th > 0 && !closed && !this.edited && this.app.client.feat.has('th.broadcast');
+        const schedules = filled && !speaks && !this.edited;
+        const broadcasts = this.one && this.th > 0 && !closed && !this.edited;
         const also = broadcasts && isChannel(this.app.client, this.one.c) ? t('Also send to channel') : t('Also send to chat');
         // The Send button does not take the focus, so that a phone keeps its keyboard.
         return html`<form

@@ -53,7 +53,7 @@ export class MentionHint {
             this.composer.draw();
         }
         // The server must not learn what is typed into an encrypted chat.
-        if (one.direct || this.composer.encrypted || !this.client.feat.has('user.find')) return;
+        if (one.direct || this.composer.encrypted) return;
         for (const typed of missed.unknown.slice(0, SEARCHED_MAX)) {
             const user = await this.outsiderNamed(one, typed.slice(1)).catch(() => undefined);
             if (user === undefined) continue;
@@ -94,7 +94,7 @@ export class MentionHint {
 
     /** @param {string} c @param {number | undefined} s @param {string[]} users */
     async notify(c, s, users) {
-        if (!s || !this.client.mentions.available) return;
+        if (!s) return;
         /** @type {string[]} */
         const reached = [];
         for (let at = 0; at < users.length; at += NOTIFIED_MAX) {
@@ -164,7 +164,7 @@ export class MentionHint {
         // Adding to an encrypted chat involves a choice about its history, which the member list offers.
         const mayAdd = !encrypted && (one.manages || one.info?.settings.add === 'members');
         const users = (mayAdd && this.missed?.outsiders) || [];
-        const notifies = this.late.length > 0 && this.client.mentions.available;
+        const notifies = this.late.length > 0;
         const add = html`<button
             type="button"
             class="secondary"

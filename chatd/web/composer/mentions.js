@@ -87,7 +87,7 @@ export class Mentions {
     /** Whether the message may mention everybody. @param {Conversation} one */
     mayAll(one) {
         const { th, broadcast } = this.composer;
-        return this.client.feat.has('ment') && (!th || broadcast.checked) && !isRestricted(one);
+        return (!th || broadcast.checked) && !isRestricted(one);
     }
 
     /** Explains why `@channel` or `@here` has no effect. @param {Conversation} one @param {string} mention */
@@ -136,9 +136,7 @@ export class Mentions {
         const groups = spoken.filter(({ target = [] }) => /^@\w+$/.test(target[0]));
         const [group] = groups;
         const reaches = group !== undefined && !one.direct && this.mayAll(one);
-        const everyone = groups.some(({ target }) => target?.[0] === '@all')
-            ? '@all'
-            : this.client.hereMention;
+        const everyone = groups.some(({ target }) => target?.[0] === '@all') ? '@all' : '@online';
         const userGroups = this.userGroupsIn(one, unquoted, spoken);
         const excess = userGroups
             .splice(USER_GROUPS_MAX)
@@ -170,7 +168,7 @@ export class Mentions {
      * @param {{from: number, to: number, target?: string[]}[]} references
      */
     userGroupsIn(one, text, references) {
-        if (one.direct || !this.client.feat.has('usergroups')) return [];
+        if (one.direct) return [];
         const guesses =
             !this.groups?.list &&
             one.phase === 'open' &&
@@ -235,7 +233,7 @@ export class Mentions {
 
     /** Requests the members' names, which may be typed in full. @param {Conversation} one */
     prepare(one) {
-        if (this.client.feat.has('usergroups')) this.loadGroups().catch(() => {}); // The next key tries again.
+        this.loadGroups().catch(() => {}); // The next key tries again.
         const members = userIdsOf(one);
         if (members.length <= LOADED_MAX) for (const user of members) this.client.people.of(user);
     }
@@ -355,7 +353,7 @@ export class Mentions {
      * @returns {Promise<string[]>}
      */
     async ask(one, wanted) {
-        const { me, feat, people } = this.client;
+        const { me, people } = this.client;
         const members = userIdsOf(one);
         if (members.length <= LOADED_MAX || this.composer.confidential) {
             await people.load(members);
@@ -363,7 +361,7 @@ export class Mentions {
             // The server must not learn what is typed into an encrypted chat.
             if (known.length > 0 || this.composer.confidential) return known;
         }
-        if (wanted === '' || !feat.has('user.find')) return [];
+        if (wanted === '') return [];
         const found = (await people.find(wanted, FOUND_MAX))
             .map(({ user }) => user)
             .filter((user) => user !== me);

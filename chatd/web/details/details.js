@@ -128,11 +128,10 @@ export class DetailsView {
     }
 
     async rename() {
-        const { groups, feat } = this.app.client;
+        const { groups } = this.app.client;
         const { c, info } = this.one;
         const title = await textDialog(t('Channel name'), info.title, t('Rename'));
-        const unique = feat.has('chat.archive') || undefined;
-        if (title !== null && title !== info.title) await groups.rename(c, title, { unique });
+        if (title !== null && title !== info.title) await groups.rename(c, title, { unique: true });
     }
 
     async setTopic() {

@@ -27,17 +27,15 @@ import { confirmWidening } from './widening.js';
 
 /** @param {App} app @param {Conversation} one @returns {Switch[]} */
 function switchesOf({ client }, { c, info }) {
-    const { feat, encryption } = client;
-    const recent = feat.has('chat.archive');
-    const mayOpen = feat.has('chat.join') && !encryption.isEncrypted(c) && isChannel(client, c);
-    const mayPreview = recent && info.settings.join === 'open' && info.settings.history === 'all';
+    const mayOpen = !client.encryption.isEncrypted(c) && isChannel(client, c);
+    const mayPreview = info.settings.join === 'open' && info.settings.history === 'all';
     /** @type {[keyof Settings, string, string, string, boolean][]} */
     const rows = [
         ['join', 'open', 'added', t('Anyone can find and join this channel'), mayOpen],
         ['history', 'all', 'joined', t('New members can see earlier messages'), true],
         ['preview', 'open', 'members', t('Anyone can read it before joining'), mayPreview],
-        ['add', 'members', 'admins', t('Any member can add people'), recent],
-        ['send', 'admins', 'members', t('Only admins can post'), feat.has('settings.send')],
+        ['add', 'members', 'admins', t('Any member can add people'), true],
+        ['send', 'admins', 'members', t('Only admins can post'), true],
     ];
     return rows.map(([name, on, off, text, shown]) => ({ name, on, off, text, shown }));
 }
@@ -53,7 +51,7 @@ export function groupSettings(app, one) {
     const settings = { ...one.info.settings, ...saving.get(one) };
     /** @param {any} control @param {Record<string, unknown>} changes */
     const save = async (control, changes) => {
-        const unique = (changes.join === 'open' && client.feat.has('chat.archive')) || undefined;
+        const unique = changes.join === 'open' || undefined;
         const pending = { ...saving.get(one), ...changes };
         saving.set(one, pending);
         await busy(control, async () => {
@@ -83,7 +81,7 @@ export function groupSettings(app, one) {
             <span>${text}</span>
         </label>`;
     };
-    const hooks = client.feat.has('hook.new') && !client.isGuest && !encrypted;
+    const hooks = !client.isGuest && !encrypted;
     return html`<section class="details-section">
             <h3>${t('Settings')}</h3>
             ${switchesOf(app, one).map(toggle)}
@@ -94,9 +92,9 @@ export function groupSettings(app, one) {
         </div>
         <details class="details-section moderation">
             <summary>${t('Moderation')}</summary>
-            ${client.feat.has('settings.pace') ? paceSelect(settings, save) : nothing}
+            ${paceSelect(settings, save)}
             <div class="commands">
-                ${command(client.feat.has('chat.bans'), 'ban', t('Banned users'), () => bansDialog(client, c))}
+                ${command(true, 'ban', t('Banned users'), () => bansDialog(client, c))}
             </div>
         </details>`;
 }
@@ -105,7 +103,7 @@ export function groupSettings(app, one) {
 export function lifecycleCommands(app, one) {
     const { client } = app;
     const { c, info } = one;
-    if (!info || !client.feat.has('chat.archive') || !isChannel(client, c)) return nothing;
+    if (!info || !isChannel(client, c)) return nothing;
     const admin = client.rank === 'admin';
     const manages = admin || (one.manages && one.phase !== 'gone');
     const channel = chatLabel(client, c);

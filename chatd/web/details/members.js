@@ -117,7 +117,7 @@ const rankOf = ({ role }) => RANK[role] ?? RANK.reader;
  * @param {{user: string, role: string}} member
  */
 function memberActions(client, one, { user, role }) {
-    const { groups, feat } = client;
+    const { groups } = client;
     const mine = one.info?.role;
     const owner = mine === 'owner';
     const below = ['owner', 'admin'].includes(mine) && RANK[mine] < rankOf({ role });
@@ -143,22 +143,22 @@ function memberActions(client, one, { user, role }) {
         },
         {
             label: t('Make admin'),
-            may: owner && role !== 'admin' && feat.has('chat.role'),
+            may: owner && role !== 'admin',
             act: setRole('admin'),
         },
         {
             label: role === 'admin' ? t('Remove admin role') : t('Allow posting'),
-            may: below && role !== 'member' && feat.has('chat.role'),
+            may: below && role !== 'member',
             act: setRole('member'),
         },
         {
             label: t('Make read-only'),
-            may: below && role === 'member' && feat.has('reader'),
+            may: below && role === 'member',
             act: setRole('reader'),
         },
         {
             label: t('Make owner'),
-            may: (owner || orphaned) && role !== 'owner' && feat.has('chat.owner'),
+            may: (owner || orphaned) && role !== 'owner',
             ask: owner
                 ? t('Transfer ownership of this channel to {who}? You will become an admin.', {
                       who,
@@ -168,7 +168,7 @@ function memberActions(client, one, { user, role }) {
         },
         {
             label: t('Become owner'),
-            may: (mine === 'admin' || orphaned) && role === 'owner' && feat.has('chat.owner'),
+            may: (mine === 'admin' || orphaned) && role === 'owner',
             ask: t(
                 'Become the owner of this channel? This is only possible if {who} has been deactivated.',
                 { who },
@@ -189,7 +189,7 @@ function memberActions(client, one, { user, role }) {
         },
         {
             label: t('Ban'),
-            may: below && feat.has('chat.ban'),
+            may: below,
             ask: t('Remove {who} from the channel and prevent them from rejoining?', { who }),
             act: () => groups.ban(one.c, user),
             danger: true,

@@ -23,9 +23,8 @@ export const command = (shown, icon, label, onclick, classes = '') =>
 
 /** The ways to the open chat's pins and files. @param {import('../app/app.js').App} app */
 export function contentLinks(app) {
-    const { feat, uploads } = app.client;
     return html`<div class="commands">
-        ${command(feat.has('pins'), 'pin', t('Pinned messages'), () => app.openPanel(new PinsView(app)))}
-        ${command(uploads.able, 'file', t('Photos and files'), () => app.openPanel(new FilesView(app)))}
+        ${command(true, 'pin', t('Pinned messages'), () => app.openPanel(new PinsView(app)))}
+        ${command(true, 'file', t('Photos and files'), () => app.openPanel(new FilesView(app)))}
     </div>`;
 }

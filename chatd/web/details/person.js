@@ -42,7 +42,7 @@ export class PersonView {
             ${this.identity.render()}
             <div class="commands">
                 ${command(mayAdoptBot(client, user), 'person', t('Take ownership'), () => adoptBot(client, user))}
-                ${command(client.blocks.able, 'ban', block, () => this.toggleBlock(), 'bad')}
+                ${command(true, 'ban', block, () => this.toggleBlock(), 'bad')}
                 ${command(maySilence(client), 'mute', t('Mute user\u2026'), (event) => silenceMenu(client, user, event), 'bad')}
                 ${command(mayReset(client, user), 'password', t('Reset password'), () => resetDialog(client, user), 'bad')}
                 ${command(mayRemoveBot(client, user), 'bin', t('Remove this bot'), () => removeBot(client, user), 'bad')}

@@ -125,6 +125,8 @@ export default {
         'هل تريد أرشفة {channel}؟ تبقى رسائلها قابلة للقراءة ولا يمكن لأحد النشر، بما في ذلك خطافات الويب والبوتات. يمكنك إلغاء الأرشفة لاحقًا.',
     'Archived': 'مؤرشفة',
     'Archived {on}': 'أرشف {on}',
+    'Ask your administrator to upgrade it to Parley 0.5 or later.':
+        'اطلب من المسؤول ترقيته إلى Parley 0.5 أو أحدث.',
     'Balanced the partitions': 'وازن الأقسام',
     'Blockquote': 'كتلة اقتباس',
     'Browse': 'تصفّح',
@@ -1562,6 +1564,7 @@ export default {
     'The server is busy.': 'الخادم مشغول.',
     'The server is not responding. Try again in a moment.':
         'الخادم لا يستجيب. حاول مرة أخرى بعد قليل.',
+    'The server is out of date': 'إصدار الخادم قديم',
     'The server is out of storage space. Retrying…':
         'نفدت مساحة التخزين على الخادم. جارٍ إعادة المحاولة…',
     'The server is running a newer version. Reload the page.':
@@ -2067,5 +2070,4 @@ export default {
     'Zoom': 'التكبير',
     'Your single sign-on provider rejected this server. Contact your administrator.':
         'رفض موفّر تسجيل الدخول الموحّد هذا الخادم. تواصل مع المسؤول.',
-    '“{name}” is not a user ID.': '«{name}» ليس معرّف مستخدم.',
 };

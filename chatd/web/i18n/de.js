@@ -130,6 +130,8 @@ export default {
         '{channel} archivieren? Die Nachrichten bleiben lesbar, aber niemand kann mehr posten, auch keine Webhooks und Bots. Du kannst die Archivierung später aufheben.',
     'Archived': 'Archiviert',
     'Archived {on}': 'Hat {on} archiviert',
+    'Ask your administrator to upgrade it to Parley 0.5 or later.':
+        'Bitte deinen Administrator, ihn auf Parley 0.5 oder neuer zu aktualisieren.',
     'Balanced the partitions': 'Hat die Partitionen neu verteilt',
     'Blockquote': 'Blockzitat',
     'Browse': 'Entdecken',
@@ -234,6 +236,7 @@ export default {
     'The QR code has expired.': 'Der QR-Code ist abgelaufen.',
     'The recovery key that was shown will not work until you confirm it.':
         'Der angezeigte Wiederherstellungsschlüssel funktioniert erst, wenn du ihn bestätigt hast.',
+    'The server is out of date': 'Der Server ist veraltet',
     'This chat is not encrypted. {why}': 'Dieser Chat ist nicht verschlüsselt. {why}',
     'To use encryption, finish setting up your recovery key.':
         'Schließe die Einrichtung deines Wiederherstellungsschlüssels ab, um Verschlüsselung zu nutzen.',
@@ -2008,5 +2011,4 @@ export default {
     'Zoom': 'Zoom',
     'Your single sign-on provider rejected this server. Contact your administrator.':
         'Dein SSO-Anbieter hat diesen Server abgelehnt. Wende dich an deinen Administrator.',
-    '“{name}” is not a user ID.': '„{name}“ ist keine Benutzer-ID.',
 };

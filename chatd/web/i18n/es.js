@@ -128,6 +128,8 @@ export default {
         '¿Archivar {channel}? Sus mensajes se podrán leer, pero nadie podrá publicar, tampoco los webhooks ni los bots. Puedes desarchivarlo más tarde.',
     'Archived': 'Archivado',
     'Archived {on}': 'Archivó {on}',
+    'Ask your administrator to upgrade it to Parley 0.5 or later.':
+        'Pide a tu administrador que lo actualice a Parley 0.5 o posterior.',
     'Balanced the partitions': 'Equilibró las particiones',
     'Blockquote': 'Cita en bloque',
     'Browse': 'Explorar',
@@ -229,6 +231,7 @@ export default {
     'The QR code has expired.': 'El código QR ha caducado.',
     'The recovery key that was shown will not work until you confirm it.':
         'La clave de recuperación mostrada no funcionará hasta que la confirmes.',
+    'The server is out of date': 'El servidor está desactualizado',
     'This chat is not encrypted. {why}': 'Este chat no está cifrado. {why}',
     'To use encryption, finish setting up your recovery key.':
         'Para usar el cifrado, termina de configurar tu clave de recuperación.',
@@ -1983,5 +1986,4 @@ export default {
     'Zoom': 'Zoom',
     'Your single sign-on provider rejected this server. Contact your administrator.':
         'Tu proveedor de inicio de sesión único rechazó este servidor. Contacta con tu administrador.',
-    '“{name}” is not a user ID.': '«{name}» no es un ID de usuario.',
 };

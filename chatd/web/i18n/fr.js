@@ -130,6 +130,8 @@ export default {
         'Archiver {channel}\u00a0? Ses messages restent lisibles, mais personne ne peut publier, pas même les webhooks et les bots. Vous pourrez le désarchiver plus tard.',
     'Archived': 'Archivé',
     'Archived {on}': 'A archivé {on}',
+    'Ask your administrator to upgrade it to Parley 0.5 or later.':
+        'Demandez à votre administrateur de le mettre à niveau vers Parley 0.5 ou une version ultérieure.',
     'Balanced the partitions': 'A équilibré les partitions',
     'Blockquote': 'Bloc de citation',
     'Browse': 'Parcourir',
@@ -232,6 +234,7 @@ export default {
     'The QR code has expired.': 'Le code QR a expiré.',
     'The recovery key that was shown will not work until you confirm it.':
         'La clé de récupération affichée ne fonctionnera pas tant que vous ne l’aurez pas confirmée.',
+    'The server is out of date': 'Le serveur n’est pas à jour',
     'This chat is not encrypted. {why}': 'Cette conversation n’est pas chiffrée. {why}',
     'To use encryption, finish setting up your recovery key.':
         'Pour utiliser le chiffrement, terminez la configuration de votre clé de récupération.',
@@ -2025,5 +2028,4 @@ export default {
     'Zoom': 'Zoom',
     'Your single sign-on provider rejected this server. Contact your administrator.':
         'Votre fournisseur d’authentification unique a rejeté ce serveur. Contactez votre administrateur.',
-    '“{name}” is not a user ID.': '«\u00a0{name}\u00a0» n’est pas un identifiant d’utilisateur.',
 };

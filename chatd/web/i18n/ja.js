@@ -127,6 +127,8 @@ export default {
         '{channel}をアーカイブしますか？メッセージは閲覧できますが、Webhookやボットを含め、投稿はできなくなります。後で解除できます。',
     'Archived': 'アーカイブ済み',
     'Archived {on}': '{on}をアーカイブしました',
+    'Ask your administrator to upgrade it to Parley 0.5 or later.':
+        'Parley 0.5以降へのアップグレードを管理者に依頼してください。',
     'Balanced the partitions': 'パーティションを再配置しました',
     'Blockquote': '引用ブロック',
     'Browse': '探す',
@@ -229,6 +231,7 @@ export default {
     'The QR code has expired.': 'QRコードの有効期限が切れました。',
     'The recovery key that was shown will not work until you confirm it.':
         '確認が完了するまで、表示された復元キーは使用できません。',
+    'The server is out of date': 'サーバーのバージョンが古くなっています',
     'This chat is not encrypted. {why}': 'このチャットは暗号化されていません。{why}',
     'To use encryption, finish setting up your recovery key.':
         '暗号化を使うには、復元キーの設定を完了してください。',
@@ -1951,5 +1954,4 @@ export default {
     'Zoom': 'ズーム',
     'Your single sign-on provider rejected this server. Contact your administrator.':
         'シングルサインオンのプロバイダーがこのサーバーを拒否しました。管理者に連絡してください。',
-    '“{name}” is not a user ID.': '「{name}」はユーザーIDではありません。',
 };

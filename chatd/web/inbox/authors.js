@@ -25,8 +25,7 @@ async function requestWaiting({ people, session }) {
 
 /** Call this before the events are drawn. @param {Client} client @param {any[]} events */
 export function loadAuthors(client, events) {
-    const { people, feat } = client;
-    if (!feat.has('user.batch')) return;
+    const { people } = client;
     for (const { u: user } of events) {
         if (!user || people.asked.has(user) || people.queue.has(user) || !people.isOld(user))
             continue;

@@ -26,7 +26,7 @@ export function unreadIn(client, rows) {
         else if (unseen || (unread > 0 && isHeard))
             all.push({ c, th: 0, rank: isDirect ? DIRECT : OTHER });
         const mentioning = pendingOf(row).flatMap(({ th }) => th ?? []);
-        for (const th of new Set([...mentioning, ...client.threads.rootsIn(row)]))
+        for (const th of new Set([...mentioning, ...(row.pending_threads ?? [])]))
             all.push({
                 c,
                 th,

@@ -57,7 +57,7 @@ export class ReactionsCard {
     /** Loads the reactions when the page opens, and later if a chat has had a new one. */
     refresh() {
         const { client, loadedAt, pager } = this;
-        if (!client.session.online || !client.feat.has('activity.reactions')) return;
+        if (!client.session.online) return;
         const isNew = (/** @type {any} */ { last }) => last?.k === 'react' && last.ts > loadedAt;
         this.hasNews ||= [...client.inbox.rows.values()].some(isNew);
         if (client.now() - loadedAt < (this.hasNews || pager.error ? RELOAD_MS : POLL_MS)) return;

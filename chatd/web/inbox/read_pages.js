@@ -19,10 +19,10 @@ export const pageOfMessage = (c, s) => ({ c, from: s, to: s, limit: 1, replies: 
  * @returns {Promise<Page>[]}
  */
 export function readPages(client, requests) {
-    const { session, feat } = client;
+    const { session } = client;
+    if (requests.length === 0) return [];
     /** @param {PageRequest} request */
     const readOne = (request) => session.request('hist', { ...request, fold: true });
-    if (requests.length === 0 || !feat.has('hist.batch')) return requests.map(readOne);
     const batch = session
         .request('hist.batch', { pages: requests.slice(0, BATCH_MAX) })
         .then(({ pages }) => {

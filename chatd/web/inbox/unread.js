@@ -243,7 +243,7 @@ export class Unread {
         );
         const from = client.titles.isDirect(c) ? lo : Math.min(lo, gap ? gap.to + 1 : 0);
         const first = th ? this.from : Math.max(this.from, (row.read ?? 0) + 1);
-        return client.mentions.hasRanges && from > first ? from : 0;
+        return from > first ? from : 0;
     }
 
     /** Where "Mark as unread" continues after Done, because the card has not loaded those messages. */
@@ -258,9 +258,9 @@ export class Unread {
      * @param {number} last @param {number[]} left - the mentions that stay unread
      */
     dismissedRanges(last, left) {
-        const { client, lo, dismissedFrom: from } = this;
+        const { lo, dismissedFrom: from } = this;
         const to = Math.min(last, ...left.filter((s) => s >= from).map((s) => s - 1));
-        const latest = client.mentions.hasRanges && to < lo - 1 ? [{ from: lo, to: last }] : [];
+        const latest = to < lo - 1 ? [{ from: lo, to: last }] : [];
         return [{ from, to }, ...latest].filter((range) => range.from <= range.to);
     }
 

@@ -58,7 +58,6 @@ export class LaterView {
             timerDialog(t('New reminder'), (forms, dialog) =>
                 forms.reminderForm(client, dialog, { composer: this.app.thread.composer }),
             );
-        if (!client.feat.has('timer.remind')) return nothing;
         return html`<button type="button" class="secondary" @click=${add}>
             ${glyph('plus')}${t('New reminder')}
         </button>`;
@@ -66,16 +65,10 @@ export class LaterView {
 
     /** Requests what has changed. The page also opens without a connection. */
     refresh() {
-        const { session, feat, saved } = this.app.client;
-        if (session.online && !this.connected && feat.has('timers')) this.timers.reload();
+        const { session, saved } = this.app.client;
+        if (session.online && !this.connected) this.timers.reload();
         this.connected = session.online;
-        if (
-            !session.online ||
-            !saved.available ||
-            saved.version === this.savedVersion ||
-            this.paged
-        )
-            return;
+        if (!session.online || saved.version === this.savedVersion || this.paged) return;
         this.savedVersion = saved.version;
         this.saved.reload();
     }

@@ -52,8 +52,8 @@ export function unsentActions(one, row, composer) {
  * @returns {Actions | null} null when it is not stored or deleted, or I am gone
  */
 export function actionsOf(app, one, row, composer) {
-    const { feat, saved } = app.client;
-    if (!row.s || row.erased || !feat.has('react') || one.phase === 'gone') return null;
+    const { saved } = app.client;
+    if (!row.s || row.erased || one.phase === 'gone') return null;
     /** @param {string} k @param {object} [b] */
     const send = (k, b) => {
         const why = one.send(b, randomId(8), { k, re: row.s });
@@ -86,14 +86,14 @@ export function actionsOf(app, one, row, composer) {
         done: () => send('del'),
         snooze: (/** @type {Event} */ event) => snoozeMenu(app.client, row, event),
     };
-    const threads = feat.has('th') && row.th === undefined;
+    const threads = row.th === undefined;
     const reads = one.info?.role === 'reader' || row.unreadable; // A reaction needs the message's key.
     /** @type {Omit<Actions, 'more'>} */
     const actions = {
         react: reads ? null : react,
         reactOther: reads ? null : (event) => pickEmoji(app, event, (emoji) => react(emoji, true)),
         pin: one.writes ? (on) => send('pin', { on }) : null,
-        save: saved.available ? (on) => attempt(save(on)) : null,
+        save: (on) => attempt(save(on)),
         reply: one.writes && threads ? () => app.openThread(row.s, one) : null,
         quote: one.writes && !row.unreadable ? () => composer.quote(row) : null,
         copy: row.written ? () => copySaid(row.text) : null,

@@ -33,7 +33,7 @@ async function commentFor({ client, thread: { composer } }, c, text) {
     const one = client.conversation(c);
     if (/[@\uff20]/.test(text)) {
         if (!one.direct) await Promise.all([one.loadInfo(), one.loadMembers()]);
-        if (client.feat.has('usergroups')) await (await composer.mentions.loadGroups()).refresh();
+        await (await composer.mentions.loadGroups()).refresh();
         await client.people.load(one.others());
     }
     const { b, ment } = composer.bodyOf(one, text);
@@ -122,7 +122,7 @@ export function forwardDialog(app, c, row) {
         plain(`${client.title(to) ?? ''} ${isDirect(to) ? peerOf(to, client.me) : ''}`);
     /** @param {string} text */
     const findPeople = async (text) => {
-        if (text !== query || !text.trim() || !client.feat.has('user.find')) return;
+        if (text !== query || !text.trim()) return;
         /** @type {{user: string}[]} */
         const found = await client.people.find(text.trim(), PEOPLE_MAX);
         const users = found.map(({ user }) => user);

@@ -404,7 +404,7 @@ export class MessagesView {
     context(row) {
         const { app, composer } = this;
         const { one } = /** @type {Reader} */ (this.reader);
-        const seen = row.mine && !one.direct && app.client.feat.has('seen');
+        const seen = row.mine && !one.direct;
         const context = {
             actions: row.kind === 'msg' ? actionsOf(app, one, row, composer) : null,
             callMenu: row.kind === 'call' ? callRowMenu(one, row) : null,

@@ -23,7 +23,6 @@ export function copySaid(text) {
  */
 export function messageMenu(app, one, row, { reply, quote, edit, pin, save, remove }, event) {
     const { client } = app;
-    const { feat } = client;
     const place = { c: one.c, s: row.s, th: row.th };
     const saved = client.saved.has(one.c, row.s);
     const forward = async () =>
@@ -32,7 +31,7 @@ export function messageMenu(app, one, row, { reply, quote, edit, pin, save, remo
         timerDialog(t('New reminder'), (forms, dialog) =>
             forms.reminderForm(client, dialog, { about: place }),
         );
-    const marks = client.inbox.rows.has(one.c) && feat.has(row.th ? 'mention.mark' : 'chat.mine');
+    const marks = client.inbox.rows.has(one.c);
     const markUnread = () =>
         attempt(
             row.th
@@ -48,29 +47,25 @@ export function messageMenu(app, one, row, { reply, quote, edit, pin, save, remo
         [
             item(reply, 'thread', t('Reply in thread'), reply),
             item(quote, 'quote', t('Quote message'), quote),
-            item(feat.has('fwd') && !row.unreadable, 'forward', t('Forward\u2026'), forward),
+            item(!row.unreadable, 'forward', t('Forward\u2026'), forward),
         ],
         [
             item(save, 'bookmark', saved ? t('Remove from saved') : t('Save for later'), () =>
                 save?.(!saved),
             ),
-            item(feat.has('timer.remind'), 'clock', t('Remind me\u2026'), remind),
+            item(true, 'clock', t('Remind me\u2026'), remind),
             item(marks, 'unread', t('Mark as unread'), markUnread),
         ],
         [
             item(row.written, 'copy', t('Copy text'), () => copySaid(row.text)),
             item(true, 'link', t('Copy link'), () => copySaid(linkTo(location.href, place))),
             item(pin, 'pin', row.pinned ? t('Unpin') : t('Pin'), () => pin?.(!row.pinned)),
-            item(!one.direct && feat.has('seen'), 'two', t('Read receipts'), () =>
-                showReceipts(client, one.c, row),
-            ),
+            item(!one.direct, 'two', t('Read receipts'), () => showReceipts(client, one.c, row)),
         ],
         [
             item(edit, 'pen', t('Edit'), edit),
             item(moderates, 'smile', t('Reactions and pins'), moderate),
-            item(!row.mine && feat.has('report'), 'flag', t('Report\u2026'), () =>
-                reportDialog(client, one.c, row),
-            ),
+            item(!row.mine, 'flag', t('Report\u2026'), () => reportDialog(client, one.c, row)),
             item(remove, 'bin', t('Delete'), remove, true),
         ],
     );

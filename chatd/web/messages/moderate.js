@@ -11,8 +11,8 @@ import { reportDialog } from './report.js';
 
 /** @typedef {import('../../js/chats/conversation.js').Conversation} Conversation */
 
-/** Whether the server deletes and reports events of these kinds. @param {Conversation} one */
-export const mayModerate = (one) => one.client.feat.has('del.any') && one.phase !== 'gone';
+/** Whether the user can still delete or report events in this chat. @param {Conversation} one */
+export const mayModerate = (one) => one.phase !== 'gone';
 
 /** Returns whether the deletion was queued. @param {Conversation} one @param {number} s */
 export function remove(one, s) {

@@ -92,9 +92,8 @@ export class QuoteSource {
 
     /** @param {string} c @param {number} s @param {Copy} copy */
     async fetch(c, s, copy) {
-        const { session, feat } = this.client;
-        const replies = feat.has('activity') || undefined;
-        const preview = (!isDirect(c) && feat.has('chat.archive')) || undefined;
+        const { session } = this.client;
+        const preview = !isDirect(c) || undefined;
         copy.at = Infinity;
         this.requests++;
         try {
@@ -103,7 +102,7 @@ export class QuoteSource {
                 from: s,
                 limit: 1,
                 fold: true,
-                replies,
+                replies: true,
                 preview,
             });
             const [ev] = page.ev;

@@ -26,7 +26,6 @@ export class Bell {
 
     /** @param {(event: Event) => void} openMenu */
     button(openMenu) {
-        if (!this.client.feat.has('me.set') && permission() !== 'default') return nothing;
         const { quiet } = this;
         const label = quiet
             ? t('Notifications: do not disturb until {time}', { time: quiet })

@@ -36,7 +36,6 @@ export function bellItems(bell) {
         permission() === 'default'
             ? [{ label: t('Enable desktop notifications'), act: allow }]
             : [];
-    if (!client.feat.has('me.set')) return items;
     if (bell.quiet) return [...items, { label: t('Resume notifications'), act: pause(0) }];
     const labels = [
         t('Do not disturb for 1 hour'),

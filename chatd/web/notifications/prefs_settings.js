@@ -89,14 +89,14 @@ export function notifications(bell, show) {
         return html`<button type="button" class="secondary" @click=${choose}>${label}</button>`;
     };
     const { client } = bell;
-    const rules = client.feat.has('push') ? pushRules(client, () => dialog.draw()) : null;
-    const prefs = client.prefs.available ? prefsSettings(client) : nothing;
+    const rules = pushRules(client, () => dialog.draw());
+    const prefs = prefsSettings(client);
     const dialog = show(
         t('Notifications'),
         () =>
             html`<p>${told[permission()] ?? none}</p>
                 ${bell.quiet ? html`<p>${t('Do not disturb until {time}', { time: bell.quiet })}</p>` : nothing}
                 <div class="toolbar">${bellItems(bell).map(choice)}</div>
-                ${rules?.()} ${prefs} ${soundSetting(client)}`,
+                ${rules()} ${prefs} ${soundSetting(client)}`,
     );
 }

@@ -37,12 +37,13 @@ export class Push {
     }
 
     get possible() {
-        return this.client.feat.has('push') && 'PushManager' in window;
+        return 'PushManager' in window;
     }
 
     /** Once the server is there, and when the person has just allowed it. */
     async begin() {
         if (this.asked || !this.possible || permission() !== 'granted') return;
+        if (!this.client.session.online) return; // The cached chat list comes before the connection.
         this.asked = true;
         this.client.emit('notifications'); // For decryptPushesFor().
         await this.subscribe().catch(() => {}); // The next page tries again.

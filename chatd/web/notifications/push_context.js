@@ -7,7 +7,6 @@ import { load, loadSubscriber, save } from './push_account.js';
  * @typedef {object} Context
  * @property {string} user
  * @property {string} tok - empty if the browser has a cookie
- * @property {boolean} ranges - the server can mark a single message as read
  * @property {string[]} encrypted - the chats that this browser knows to be encrypted
  * @property {Record<string, string>} labels - in the user's language
  */
@@ -36,10 +35,10 @@ export async function loadContext() {
  */
 export function actionsOf(context, { c, text, encrypted }) {
     if (!context) return [];
-    const { labels, ranges } = context;
+    const { labels } = context;
     const inline = text !== undefined && !encrypted && !context.encrypted.includes(c);
     return [
         { action: 'reply', title: labels.reply, ...(inline && { type: 'text' }) },
-        ...(text && ranges ? [{ action: 'read', title: labels.read }] : []),
+        ...(text ? [{ action: 'read', title: labels.read }] : []),
     ];
 }

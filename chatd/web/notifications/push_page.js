@@ -45,13 +45,12 @@ export class PushPage {
     }
 
     currentContext() {
-        const { me, session, feat, encryption } = this.client;
+        const { me, session, encryption } = this.client;
         const { chats, saved } = encryption.keys;
         const known = new Set([...saved.keys(), ...chats.keys()]);
         return {
             user: me,
             tok: session.identity.tok ?? '',
-            ranges: feat.has('mark.range'),
             encrypted: [...known].filter((c) => encryption.isEncrypted(c)).sort(),
             labels: labels(),
         };

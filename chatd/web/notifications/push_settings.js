@@ -38,7 +38,7 @@ function dayBoxes(chosen) {
  * @param {Client} client
  * @param {() => void} changed
  */
-export function pushRules({ session, feat }, changed) {
+export function pushRules({ session }, changed) {
     const deviceZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     /** @type {{rule: string, quiet?: string, quiet_days?: number[], tz?: string, mail?: boolean, to?: string} | null} */
     let stored = null; // The form stays disabled without an answer from the server.
@@ -120,8 +120,8 @@ export function pushRules({ session, feat }, changed) {
                 ${labeled(t('From'), html`<input type="time" name="from" required .value=${start} />`)}
                 ${labeled(t('Until'), html`<input type="time" name="to" required .value=${end} />`)}
             </div>
-            ${feat.has('quiet_days') ? dayBoxes(quiet_days) : nothing}
-            ${zone() === deviceZone ? nothing : otherZone()} ${to ? digest : nothing}
+            ${dayBoxes(quiet_days)} ${zone() === deviceZone ? nothing : otherZone()}
+            ${to ? digest : nothing}
         </fieldset>`;
     };
 }

@@ -5,7 +5,7 @@
 /** @import { App } from '../app/app.js' */
 
 /** @param {Client} client */
-export const mayBrowse = ({ feat, isGuest }) => feat.has('chat.find') && !isGuest;
+export const mayBrowse = ({ isGuest }) => !isGuest;
 
 /** Opens a channel, or its preview. One that has no preview is shown in the browser. @param {App} app @param {OpenGroup} group */
 export function openChannel(app, { c, title, member, preview }) {

@@ -76,8 +76,7 @@ export class BrowseView {
             />${t('Include archived')}
         </label>`;
         return html`<div class="toolbar">
-                ${searchBox(t('Search channels'), q, (value) => this.set({ q: value }))}
-                ${this.app.client.feat.has('chat.archive') ? filter : nothing}
+                ${searchBox(t('Search channels'), q, (value) => this.set({ q: value }))} ${filter}
             </div>
             <ul class="entries" aria-label=${t('Channels')}>
                 ${repeat(

@@ -121,7 +121,7 @@ export class MessageSearch {
     async #page(next) {
         const zone = -new Date().getTimezoneOffset();
         const tz = Intl.DateTimeFormat().resolvedOptions().timeZone;
-        const open = this.client.feat.has('chat.archive') || undefined; // Also channels not joined.
+        const open = true; // Also search channels that the user has not joined.
         const fields = { ...this.query, q: begun(this.query.q) || undefined, open, zone, tz, next };
         try {
             const page = await this.client.session.request('find', fields);

@@ -156,7 +156,7 @@ export class SearchView {
         const parser =
             /(from|in):/i.test(text) && (await import('./typed_filters.js').catch(() => null));
         const may = {
-            people: !this.secret && app.client.feat.has('user.find'),
+            people: !this.secret,
             channels: !this.secret && mayBrowse(app.client),
         };
         const { q, filters } = parser

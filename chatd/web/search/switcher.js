@@ -80,7 +80,7 @@ export function personOption(client, user, choose) {
 /** @param {Client} client @param {string} text @param {(user: string) => unknown} choose */
 export async function findPeople(client, text, choose, limit = FOUND_MAX) {
     const q = withoutSign(text);
-    if (!client.feat.has('user.find') || text.startsWith('#') || q === '') return [];
+    if (text.startsWith('#') || q === '') return [];
     const users = (await client.people.find(q, limit)).map(({ user }) => user);
     await client.people.load(users);
     return users.map((user) => personOption(client, user, choose));

@@ -5,7 +5,7 @@ import { html, nothing, render } from 'lit-html';
 import { keyed } from 'lit-html/directives/keyed.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 
-import { mayUseSecondFactor, secondFactorSettings } from '../auth/factor_screens.js';
+import { secondFactorSettings } from '../auth/factor_screens.js';
 import { mayAddPasskey, passkeysDialog } from '../auth/passkeys_dialog.js';
 import { passwordDialog } from '../auth/password.js';
 import { companyDialog, mayLink } from '../auth/sso.js';
@@ -27,11 +27,11 @@ import { appearance } from './theme.js';
 /** @param {import('../app/app.js').App} app @returns {Part[]} */
 function partsOf(app) {
     const { client, list, login } = app;
-    const { account, feat } = client;
+    const { account } = client;
     /** @param {string} icon @param {string} name @param {boolean} may @param {Part['open']} open */
     const part = (icon, name, may, open) => ({ icon, name, may, open });
     return [
-        part('person', t('Profile'), feat.has('me.set'), async (show) =>
+        part('person', t('Profile'), true, async (show) =>
             (await loaded(import('./profile.js')))?.profile(client, show),
         ),
         part('bell', t('Notifications'), true, async (show) =>
@@ -43,25 +43,18 @@ function partsOf(app) {
         part('theme', t('Appearance'), true, (show) => appearance(app, show)),
         part('globe', languageName(), login !== null, (show) => languages(login, show)),
         part('keyboard', t('Keyboard shortcuts'), matchMedia('(hover: hover)').matches, keysDialog),
-        part('screen', t('Devices'), feat.has('me.devices'), (show) => deviceList(client, show)),
-        part('qr', t('Connect a phone'), account.able && feat.has('qr'), async (show) =>
+        part('screen', t('Devices'), true, (show) => deviceList(client, show)),
+        part('qr', t('Connect a phone'), account.able, async (show) =>
             (await loaded(import('../auth/qr_desktop.js')))?.connectPhone(client, show),
         ),
-        part('save', t('Set up this device'), Boolean(login) && feat.has('push.test'), (show) =>
-            setUpPhone(app, show),
-        ),
+        part('save', t('Set up this device'), Boolean(login), (show) => setUpPhone(app, show)),
         part('shield', t('Encryption'), usesEncryption(client), (show) =>
             encryptionSettings(client, show),
         ),
         part('password', t('Login and password'), account.chooses, (show) =>
             passwordDialog(client, show),
         ),
-        part(
-            'mobile',
-            t('Two-factor authentication'),
-            mayUseSecondFactor(client),
-            secondFactorSettings,
-        ),
+        part('mobile', t('Two-factor authentication'), account.chooses, secondFactorSettings),
         part('key', t('Passkeys'), mayAddPasskey(client), (show) => passkeysDialog(client, show)),
         part('link', t('Single sign-on'), login !== null && mayLink(client), (show) =>
             companyDialog(client, show),

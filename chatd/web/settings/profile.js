@@ -1,6 +1,6 @@
 /* profile.js -- editing one's own profile. */
 
-import { html, nothing, render } from 'lit-html';
+import { html, render } from 'lit-html';
 
 import { t } from '../i18n/i18n.js';
 import { attempt, busy, toast } from '../ui/dialogs.js';
@@ -16,7 +16,7 @@ const STATUS_BYTES_MAX = 512; // The server's limit.
  * @param {import('../ui/kit.js').Show} show
  */
 export function profile(client, show) {
-    const { me, people, feat } = client;
+    const { me, people } = client;
     const mine = people.of(me);
     const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
     const root = document.createElement('div');
@@ -66,7 +66,7 @@ export function profile(client, show) {
         });
     const draw = (error = '') => {
         const form = html`<form class="fields" @submit=${submit} @change=${changed}>
-            ${feat.has('me.photo') ? photo() : nothing}
+            ${photo()}
             <label class="field">
                 <span>${t('Name')}</span>
                 <input
@@ -94,7 +94,7 @@ export function profile(client, show) {
                     @input=${checkBytes(STATUS_BYTES_MAX)}
                 />
             </label>
-            ${feat.has('timers') ? expiry : nothing}
+            ${expiry}
             <label class="check">
                 <input type="checkbox" name="tz" value=${timeZone} ?checked=${mine.zone !== ''} />
                 <span>${t('Show my local time ({zone})', { zone: timeZone })}</span>

@@ -34,9 +34,7 @@ export function mainMenu(app, event) {
         ],
         [
             ...channelItems(app),
-            item(client.prefs.available, 'folder', t('Create a section\u2026'), () =>
-                attempt(addSection(client)),
-            ),
+            item(true, 'folder', t('Create a section\u2026'), () => attempt(addSection(client))),
             item(true, 'one', t('Mark all as read'), () => app.list.markAllRead()),
         ],
         [

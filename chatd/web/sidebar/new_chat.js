@@ -47,7 +47,7 @@ class NewChat {
         this.key = client.newKey(); // Trying again makes no second channel.
         this.byDefault = client.encryption.policy === 'default';
         this.encrypt = this.byDefault;
-        this.hasGroups = client.feat.has('chat.archive') && !client.isGuest;
+        this.hasGroups = !client.isGuest;
         this.people = new NamesField({ client }, 'new-chat-names', { name: 'people' });
         const title = () => (this.isChannel ? t('Create a channel') : t('New chat'));
         this.dialog = showDialog(title, () => this.form());
@@ -132,11 +132,11 @@ class NewChat {
 
     /** @param {string[]} users */
     async makeChannel(users) {
-        const { groups, feat } = this.client;
+        const { groups } = this.client;
         const title = this.title.replace(/^\s*#/, '').trim();
         if (title === '') throw new Error(t('Enter a channel name.'));
         const settings = groups.channelSettings(this.isPublic);
-        const unique = (this.isPublic && feat.has('chat.archive')) || undefined;
+        const unique = this.isPublic || undefined;
         return this.make(title, users, { settings, unique, topic: this.topic.trim() });
     }
 
@@ -229,7 +229,7 @@ class NewChat {
         };
         const topic = labeled(t('Topic (optional)'), input('topic', TOPIC_BYTES_MAX));
         return html`${labeled(t('Channel name'), input('title', TITLE_BYTES_MAX, t('e.g. marketing')))}
-            ${this.client.feat.has('chat.archive') ? topic : nothing}
+            ${topic}
             <div class="amounts" role="radiogroup" aria-label=${t('Visibility')}>
                 ${option(true, t('Public'), t('Anyone can read and join'))}
                 ${option(false, t('Private'), t('Only people who are added'))}

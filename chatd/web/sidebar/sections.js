@@ -10,7 +10,7 @@ import { isChannel } from '../users/chat_label.js';
 
 /**
  * @typedef {import('../../js/base/types.js').InboxRow & {unread: number, unseen?: boolean, pin?: boolean,
- *     hide?: boolean, archived?: boolean, section?: number, ment?: number, threads?: number,
+ *     hide?: boolean, archived?: boolean, section?: number, mentions?: number, threads?: number,
  *     pending_threads?: number[]}} Row
  */
 
@@ -50,15 +50,15 @@ export const isListed = ({ hide, archived }) => !hide && !archived;
 export function countsOf(client, row) {
     let { unread, mentions } = outsideThreads(row);
     /** @type {any} */
-    const { last, read, threads = 0, pending_threads: roots } = row;
+    const { last, read, pending_threads: roots = [] } = row;
     if (isChannel(client, row.c)) {
         mentions += pendingOf(row).filter(
             ({ s, broadcast, kept }) => broadcast && (kept || s > read),
         ).length;
     } else {
-        const counted = last?.broadcast && last.s > read && roots?.includes(last.th);
+        const counted = last?.broadcast && last.s > read && roots.includes(last.th);
         unread += keptIn(row).filter((s) => s <= read).length;
-        unread += (roots?.length ?? threads) - (counted ? 1 : 0);
+        unread += roots.length - (counted ? 1 : 0);
         mentions = mentionsOf(row);
     }
     return { unread, mentions: mentions + client.activity.markedUnread(row) };

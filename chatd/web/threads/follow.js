@@ -38,7 +38,6 @@ export class FollowButton {
         const { threads } = this.app.client;
         if (this.replies !== replies) this.show(null);
         this.replies = replies;
-        if (!threads.able) return;
         try {
             const follow = await threads.follows(replies.one.c, replies.root);
             if (this.replies === replies) this.show(follow);

@@ -96,12 +96,7 @@ export class Replies {
     get view() {
         const { one } = this;
         /** @param {number} s @param {string[]} others */
-        const ticks = (s, others) =>
-            one.chat.ticks(
-                s,
-                others,
-                s > this.root && one.client.mentions.available ? this.root : 0,
-            );
+        const ticks = (s, others) => one.chat.ticks(s, others, s > this.root ? this.root : 0);
         const chat = { events: this.list(), lo: this.lo, ticks };
         return { chat, outbox: one.outbox, others: () => one.others(), direct: one.direct };
     }

@@ -90,7 +90,7 @@ export class RepliesView extends MessagePane {
         // The position moves unless that would pass a reply that is meant for the user.
         // In a thread that they do not follow, the position is unknown, so any reply may be unread.
         const skips =
-            (this.readTo === Infinity && client.mentions.hasRanges) ||
+            this.readTo === Infinity ||
             super.firstSkipped < firstSeen ||
             !this.replies?.covers(this.readTo + 1) ||
             this.unseen[0]?.s < firstSeen;

@@ -135,7 +135,7 @@ export class ScheduleFields {
         render(
             [
                 every ? labeled(t('Start date and time'), start) : this.once,
-                this.client.feat.has('timer.repeat') ? repeat : nothing,
+                repeat,
                 every ? this.details(every) : nothing,
             ],
             this.element,

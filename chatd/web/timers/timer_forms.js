@@ -80,7 +80,6 @@ const defaultNote = (client, c) =>
  */
 function recipientField(composer, about, to = '') {
     const { client } = composer.app;
-    if (!client.feat.has('timer.repeat')) return nothing;
     const encrypted = hint(
         t(
             'An encrypted chat cannot have a reminder for everyone, because the server cannot post there.',
@@ -131,8 +130,7 @@ function chatReminder(composer, c, note) {
  * @returns {{note: string, to?: string, ignored?: string}} ignored: a name that cannot be reminded
  */
 function addressee(client, text) {
-    const channels = client.feat.has('timer.repeat') ? ownChannels(client) : [];
-    const chats = byName(channels.map(([c, label]) => [label.slice(1), c]));
+    const chats = byName(ownChannels(client).map(([c, label]) => [label.slice(1), c]));
     const [first] = [
         ...referencesIn(text, '#', chats),
         ...referencesIn(text, '@', () => undefined),

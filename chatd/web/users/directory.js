@@ -45,9 +45,8 @@ export class Directory {
     }
 
     async loadGroups() {
-        const { feat, session } = this.app.client;
-        if (this.query && feat.has('usergroup.members'))
-            this.groups ??= (await session.request('usergroups', {})).groups;
+        const { session } = this.app.client;
+        if (this.query) this.groups ??= (await session.request('usergroups', {})).groups;
     }
 
     close() {

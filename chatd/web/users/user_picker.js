@@ -130,8 +130,7 @@ export class NamesField {
 
     /** @param {string} wanted */
     async propose(wanted) {
-        const { feat, people } = this.owner.client;
-        if (!feat.has('user.find')) return;
+        const { people } = this.owner.client;
         const found = await people.find(wanted, SHOWN).catch(() => null); // The next key asks again.
         if (found === null || wanted !== this.wanted) return;
         this.show(found);
@@ -245,16 +244,13 @@ export class NamesField {
 
     /** @param {string} part @returns {Promise<string[]>} */
     async meant(part) {
-        const { me, feat, people, session } = this.owner.client;
+        const { me, people, session } = this.owner.client;
         const chosen = this.chosen.get(part);
         if (chosen !== undefined) return [chosen];
         const ids = part.split(/\s+/);
         const valid = ids.every(isUser);
         const free = valid && !isAccount(me);
-        if (!feat.has('user.find') || (free && !session.online)) {
-            if (valid) return ids;
-            throw new Error(t('\u201c{name}\u201d is not a user ID.', { name: part }));
-        }
+        if (free && !session.online) return ids;
         if (valid && (await people.areKnown(ids))) return ids;
         const found = await people.find(part, SAME_MAX);
         const same = found.filter(({ name }) => plain(name) === plain(part));

@@ -160,7 +160,7 @@ test('a row that comes twice during a page load causes one delivery receipt', ()
     const marks = [];
     client.mark = (_, mark) => marks.push(mark);
     client.push({ inbox: { chats: [row] } }); // It shares a frame with the reply to hello.
-    client.hello({ feat: ['lean'] });
+    client.hello({});
     client.push({ inbox: { chats: [row] } });
     assert.deepEqual(marks, [{ recv: row.head }]);
 });

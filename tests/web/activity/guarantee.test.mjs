@@ -213,7 +213,7 @@ class Scene {
             name: [reader.me],
             'user group': [`@group:${handle}`],
             '@all': ['@all'],
-            '@here': [sender.hereMention],
+            '@here': ['@online'],
         }[way];
     }
 

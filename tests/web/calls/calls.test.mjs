@@ -82,7 +82,7 @@ function device(me, dev) {
     };
     const inbox = new Inbox();
     const readAll = (c) => inbox.read(c, inbox.rows.get(c).head);
-    const client = { me, dev, session, inbox, readAll, feat: new Set(['turn']), emit() {} };
+    const client = { me, dev, session, inbox, readAll, emit() {} };
     client.blocks = { users: new Set() };
     client.mentions = { sendFields: {} };
     const calls = new Calls(client, {
@@ -153,8 +153,8 @@ test('of every three notes of a device two are lost: it is taken all the same', 
 test("the user's other devices learn whether a call was answered or declined", async () => {
     const [alice, phone, laptop] = [device('alice', 'a'), device('bob', 'p'), device('bob', 'l')];
     const reasons = [];
-    phone.client.feat.clear(); // It requests no relays.
     phone.client.session.request = async (op, note) => {
+        if (op === 'turn') return { servers: [] };
         if (op === 'note') reasons.push(note.b.why);
         return phone.client.session.tell(op, note);
     };

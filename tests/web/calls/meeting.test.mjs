@@ -72,6 +72,7 @@ function tellAll(change) {
 
 function request(me, op) {
     if (unavailable) throw Object.assign(new Error('no leader'), { retry: true });
+    if (op === 'turn') return { servers: [] };
     const others = call.in.filter(({ u }) => u !== me.u);
     const here = call.in.some(({ u, d }) => u === me.u && d === me.d);
     if (op === 'call.leave') return tellAll(() => others);
@@ -96,7 +97,7 @@ async function join(u, d = 'phone') {
         randomId: () => `p${++ids}`,
         whyNot: (refusal) => refusal.t,
     };
-    const client = { me: u, dev: d, session, feat: new Set(), blocks: { users: new Set() } };
+    const client = { me: u, dev: d, session, blocks: { users: new Set() } };
     client.mentions = { sendFields: {} };
     client.emit = () => {};
     const meeting = new Meeting(client, kit, C, () => {});

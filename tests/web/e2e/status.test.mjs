@@ -63,6 +63,20 @@ test('who does not want to be disturbed says so at their name, and is told of no
     await alice.locator('.thread .bar-sub', { hasText: 'online' }).waitFor();
 });
 
+test('a server before version 0.5 is refused with a message', async () => {
+    const context = await newContext(pages.browser);
+    await context.routeWebSocket(/\/ws$/, (socket) =>
+        socket
+            .connectToServer()
+            .onMessage((frame) => socket.send(frame.replace('"mark.range"', '"other"'))),
+    );
+    const erin = await pages.tab(context, 'erin');
+    await erin.goto(await pages.cluster.link(1, 'erin'));
+    await erin.getByText('The server is out of date').waitFor();
+    await erin.getByText('upgrade it to Parley 0.5 or later').waitFor();
+    await context.close();
+});
+
 test('who does nothing at the page for long is away, until they come back', async () => {
     const context = await newContext(pages.browser);
     const dave = await pages.tab(context, 'dave');

@@ -7,6 +7,9 @@
 
 const STEP_MS = 5;
 
+/* The features by which a client recognizes a supported server. */
+export const FEATURES = ['mark.range'];
+
 export class Model {
     constructor(seed) {
         this.state = seed;
@@ -110,6 +113,7 @@ export class Model {
             n: {},
             alt: [],
             back_ms: 100,
+            feat: FEATURES,
             lim: { body: 32768, inflight: 32 },
         };
     }

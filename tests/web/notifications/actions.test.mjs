@@ -8,7 +8,7 @@ import { saveContext } from '../../../chatd/web/notifications/push_context.js';
 
 const c = 'd/ann/bo';
 const LABELS = { reply: 'Reply', read: 'Read', decline: 'No', waiting: 'Waiting', lost: 'Lost' };
-const CONTEXT = { user: 'bo', tok: 'token', ranges: true, encrypted: [], labels: LABELS };
+const CONTEXT = { user: 'bo', tok: 'token', encrypted: [], labels: LABELS };
 const handlers = {};
 let shown, stored, requests, responses, opened, isFull;
 
@@ -104,8 +104,11 @@ test('only a message that is shown can be marked, and only plain text gets a tex
     s++;
     assert.deepEqual(await buttons({}), ['reply']);
     assert.deepEqual(await buttons({ encrypted: true }), ['reply']);
-    await saveContext({ ...CONTEXT, ranges: false, encrypted: [c] });
-    assert.deepEqual(await buttons({ text: 'The server claims that this is plain' }), ['reply']);
+    await saveContext({ ...CONTEXT, encrypted: [c] });
+    assert.deepEqual(await buttons({ text: 'The server claims that this is plain' }), [
+        'reply',
+        'read',
+    ]);
     await click('reply', null);
     assert.deepEqual([opened, requests], [`/#chat=${c}&s=${s}`, []]);
 });

@@ -188,6 +188,28 @@ for (const delayMs of [0, 500, 2000]) {
     });
 }
 
+test('a list that was cached before version 0.5 is shown, and then requested in full', async () => {
+    say('one');
+    const resumed = [];
+    model.hello = (link, fields) => {
+        resumed.push(fields.iv);
+        return Model.prototype.hello.call(model, link, fields);
+    };
+    await load();
+    await settle(3000);
+    await load();
+    client.feat.clear();
+    client.emit('inbox');
+    await settle(3000);
+    globalThis.WebSocket = NoNetwork;
+    await load();
+    assert.deepEqual([...client.inbox.rows.keys()], [CHAT]);
+    globalThis.WebSocket = model.socketClass();
+    client.session.connect();
+    await settle(1000);
+    assert.deepEqual(resumed, [undefined, 'x', undefined]);
+});
+
 test('a restored cluster: what was known is dropped, what was to be said is kept', async () => {
     say('lost with the cluster');
     await load();

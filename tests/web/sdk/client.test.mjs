@@ -8,7 +8,7 @@ import { Client } from '../../../chatd/js/client.js';
 import { Store } from '../../../chatd/js/storage/store.js';
 import { freeAt } from '../../../chatd/web/composer/slow_mode.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
-import { Model } from '../lib/model.mjs';
+import { FEATURES, Model } from '../lib/model.mjs';
 
 const CHAT = 'c/1';
 
@@ -195,7 +195,7 @@ test('an encryption policy that is pushed in the frame of the hello reply holds'
     session.connect();
     const { wire } = session;
     wire.write = () => true;
-    const reply = { i: wire.next, ok: { user: 'bob', encryption: 'unknown' } };
+    const reply = { i: wire.next, ok: { user: 'bob', encryption: 'unknown', feat: FEATURES } };
     const hello = session.hello(wire);
     wire.frame(`${JSON.stringify(reply)}\n{"encryption":"default"}`);
     await hello;
@@ -206,7 +206,7 @@ test('a waiting message is refused if a restore has lost the membership', async 
     await begin(3);
     const one = client.open(CHAT);
     await pass(500);
-    model.hello = () => ({ v: 1, epoch: 2 });
+    model.hello = () => ({ v: 1, epoch: 2, feat: FEATURES });
     model.open = model.send = () => {
         throw { code: 404, t: 'NOCHAT', n: 0 };
     };

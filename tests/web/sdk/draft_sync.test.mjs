@@ -46,7 +46,6 @@ class Server {
 
 /* What DraftSync uses of a Client. Two that share their storage are tabs. */
 class Device {
-    feat = new Set(['drafts']);
     conversations = new Map();
     listeners = [];
     hears = true;

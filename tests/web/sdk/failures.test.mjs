@@ -95,7 +95,7 @@ async function setUp(t, Driver, kind) {
     const name = `case${++cases}`;
     const api = APIS[kind](name);
     const driver = new Driver(t);
-    const scene = { name, driver, op: api.op, faults: [], failed: 0, token: api.token };
+    const scene = { t, name, driver, op: api.op, faults: [], failed: 0, token: api.token };
     scene.url = await faultyProxy(t, cluster.origin(), (op) => {
         const fault = scene.lasting ?? (op === scene.op ? scene.faults.shift() : undefined);
         if (fault) scene.failed++;
@@ -143,6 +143,23 @@ for (const [title, { token, url, fault, message }] of Object.entries(BAD_SETTING
         );
     });
 
+/* Version 0.4 lacks these operations, and the feature `mark.range`. */
+const ADDED_IN_0_5 = ['user.batch', 'stream.renew'];
+
+both('a server before version 0.5 is refused before anything is written', async (scene) => {
+    const without = (frame) => frame.replace('"mark.range"', '"other"');
+    scene.url = await faultyProxy(
+        scene.t,
+        cluster.origin(),
+        (op) => (ADDED_IN_0_5.includes(op) ? refusal(405, 'OP', false) : undefined),
+        without,
+    );
+    await scene.open();
+    for (const text of ['first', 'second'])
+        await scene.fails(scene.write(text), { message: /too old: upgrade it to Parley 0\.5/ });
+    assert.deepEqual(await scene.stored().catch(({ t }) => t), scene.op === 'send' ? 'NOCHAT' : []);
+});
+
 both('a port with a binary protocol is reported', async (scene) => {
     const server = net.createServer((socket) =>
         socket.on('error', () => {}).once('data', () => socket.end('\x01\x02 binary\n')),
@@ -187,17 +204,6 @@ both('a long text that is not ASCII is accepted', async (scene) => {
     await scene.open();
     await scene.write('я'.repeat(16000));
     assert.deepEqual(await scene.stored(), ['я'.repeat(16000)]);
-});
-
-test('Python: a key that version 0.3 used can be repeated', LIMIT, async (t) => {
-    const { name, driver, open } = await setUp(t, DRIVERS[1], 'Parley');
-    const c = `d/${name}/${name}`;
-    await cluster
-        .user(name)
-        .ask('send', `{"c": "${c}", "key": "k", "k": "msg", "b": {"text": "\\u044f"}}`);
-    await open();
-    assert.equal((await driver.call('send', [c, 'я', 'k'])).dup, true);
-    await assert.rejects(driver.call('send', [c, 'я'.repeat(9000), 'k']), { t: 'REUSED' });
 });
 
 bothChats('an unpaired surrogate is refused', async (scene) => {

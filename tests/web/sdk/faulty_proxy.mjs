@@ -44,7 +44,7 @@ async function serve(origin, decide, request, response) {
     else response.end(content);
 }
 
-function relay(client, upstream, decide) {
+function relay(client, upstream, decide, rewrite) {
     let lost;
     client.on('error', ignore).on('message', (frame) => {
         const { i, ...request } = JSON.parse(frame);
@@ -55,13 +55,13 @@ function relay(client, upstream, decide) {
         else if (fault !== 'hang') client.terminate();
     });
     upstream.on('message', (frame) =>
-        lost && frame.includes(lost) ? client.terminate() : client.send(`${frame}`),
+        lost && frame.includes(lost) ? client.terminate() : client.send(rewrite(`${frame}`)),
     );
     upstream.on('close', (code) => client.close(code >= 4000 ? code : 1011));
 }
 
-/* Returns the proxy's URL. It closes with the test t. */
-export async function faultyProxy(t, origin, decide) {
+/* Returns the proxy's URL. It closes with the test t. rewrite() changes the server's WebSocket frames. */
+export async function faultyProxy(t, origin, decide, rewrite = (frame) => frame) {
     const sockets = new WebSocketServer({ noServer: true });
     const server = http.createServer((request, response) =>
         serve(origin, decide, request, response).catch(() => response.destroy()),
@@ -75,7 +75,7 @@ export async function faultyProxy(t, origin, decide) {
         upstream.on('error', () => socket.destroy());
         upstream.on('open', () =>
             sockets.handleUpgrade(request, socket, head, (client) =>
-                relay(client, upstream, decide),
+                relay(client, upstream, decide, rewrite),
             ),
         );
     });

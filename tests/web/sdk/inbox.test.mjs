@@ -108,7 +108,7 @@ test('the sum has what one wants to be told: of muted chats only what mentions o
     inbox.take({
         chats: [
             row('c/1', 1, { unread: 5 }),
-            row('c/2', 1, { unread: 7, ment: 1, mute: true }),
+            row('c/2', 1, { unread: 7, mentions: 1, mute: true }),
             row('c/3', 1, { unread: 11, mute: true, until: 1000 }),
             row('c/4', 1, { unread: 13, hide: true }),
             row('c/5', 1, { unseen: true }),

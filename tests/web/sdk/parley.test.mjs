@@ -11,6 +11,7 @@ import { inspect } from 'node:util';
 import { Message, Parley } from '../../../chatd/js/parley.js';
 import { file } from '../../../chatd/js/storage/file.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
+import { FEATURES } from '../lib/model.mjs';
 
 const C = 'd/alice/bot';
 const UNKNOWN = { code: 504, t: 'UNKNOWN', retry: true };
@@ -86,7 +87,7 @@ beforeEach(() => {
     globalThis.WebSocket = Socket;
     sockets = [];
     asked = [];
-    answers = { hello: () => ({ user: 'bot', epoch: 1, alt: [], back_ms: 100 }) };
+    answers = { hello: () => ({ user: 'bot', epoch: 1, alt: [], back_ms: 100, feat: FEATURES }) };
 });
 afterEach(() => mock.reset());
 
@@ -268,7 +269,7 @@ test('a restored cluster is read from what it knows to be read', async () => {
     const store = new Memory();
     chat(5);
     for (const epoch of [1, 2]) {
-        answers.hello = () => ({ user: 'bot', epoch, alt: [], back_ms: 100 });
+        answers.hello = () => ({ user: 'bot', epoch, alt: [], back_ms: 100, feat: FEATURES });
         const parley = new Parley('http://own', 't', { store });
         const heard = listen(parley);
         await pass(50);
@@ -283,7 +284,7 @@ test('after a restore, an inbox that arrives together with the reply to hello is
     const heard = listen(new Parley('http://own', 't'));
     await pass(50);
     chat(1);
-    answers.hello = () => ({ user: 'bot', epoch: 2 });
+    answers.hello = () => ({ user: 'bot', epoch: 2, feat: FEATURES });
     const inbox = JSON.stringify({ inbox: { chats: [{ c: C, head: 1, read: 0 }] } });
     function sayWithInbox(reply) {
         setTimeout(() => this.onmessage({ data: `${JSON.stringify(reply)}\n${inbox}` }), 1);

@@ -20,7 +20,6 @@ beforeEach(() => {
     answer = async ({ user }) => ({ u: user, name: user.toUpperCase(), ver: 1 });
     client = {
         me: 'alice',
-        feat: new Set(['user.get', 'me.set']),
         store: new Store(new Memory()),
         told: 0,
         emit: () => client.told++,
@@ -73,14 +72,8 @@ test('of a thousand people some are asked for at a time; what is lost is asked f
     assert.ok(users.every((user) => later.name(user) === `${user}!`));
 });
 
-test('a server without profiles is asked nothing; one that refuses, not at once again', async () => {
-    client.feat = new Set();
+test('a profile that the server refuses is not requested again at once', async () => {
     const people = new People(client);
-    people.name('bob');
-    await pass(1000);
-    assert.deepEqual(asked, []);
-
-    client.feat = new Set(['user.get']);
     answer = async () => Promise.reject({ code: 503 });
     for (let at = 0; at < 50; at++) {
         assert.equal(people.name('bob'), 'bob');

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, mock, test } from 'node:test';
 import { Session } from '../../../chatd/js/connection/session.js';
 import { Store } from '../../../chatd/js/storage/store.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
+import { FEATURES } from '../lib/model.mjs';
 
 const OWN = 'ws://own/ws';
 const OTHER = 'ws://other/ws';
@@ -72,7 +73,7 @@ const settle = () => new Promise((resolve) => setImmediate(resolve));
 async function online(reply = {}) {
     const socket = sockets.at(-1);
     socket.open();
-    socket.say({ i: socket.sent[0].i, ok: { v: 1, alt: [OTHER], back_ms: 1000, ...reply } });
+    socket.say({ i: socket.sent[0].i, ok: { v: 1, alt: [OTHER], back_ms: 1000, feat: FEATURES, ...reply } });
     await settle();
     return socket;
 }
@@ -128,6 +129,14 @@ test('closes from 4500 on are final; the reason is told', async () => {
         mock.timers.tick(60000);
         assert.equal(session.state, 'over');
     }
+});
+
+test('a server before version 0.5 ends the session before it is online', async () => {
+    session.start();
+    const socket = await online({ feat: ['edit', 'lean', 'mention.mark'] });
+    mock.timers.tick(60000);
+    assert.deepEqual([session.why, said.states], ['outdated', ['connecting', 'over']]);
+    assert.deepEqual([said.hellos, sockets, socket.readyState], [[], [socket], 3]);
 });
 
 test('a refused hello ends as the close that follows it says', async () => {

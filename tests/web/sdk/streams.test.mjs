@@ -142,7 +142,7 @@ print(streams.append("forked", ["+1"]))`;
 });
 
 test('keyed appends share requests, and are stored once and in order', LIMIT, async (t) => {
-    // A front-end of 0.4 refuses a request with several keys in this way.
+    // After a shared request is refused, its appends are tried one by one.
     const faults = { 1: 'lose', 3: 'reset', 5: { err: { code: 400, t: 'FIELD', msg: 'keys' } } };
     let requests = 0;
     const url = await faultyProxy(t, cluster.origin(), (op) =>
