@@ -24,6 +24,7 @@
 #include "raft/tls/tls.h"
 
 #define RESTORING "`parley restore` has not finished: if it was interrupted, run it again"
+#define UPGRADING "the upgrade is unfinished: run `parley cluster upgrade`"
 #define DRILL "`nodes` leads to a restore drill, which only `chatd --drill` may serve"
 #define SUPERSEDED \
     "the cluster was superseded by a recovery: check `nodes`, and restart this front-end"
@@ -69,6 +70,8 @@ static void worker_request(void *arg, struct request *request, const struct aske
         request_reply(request, 503, "text/plain", slice_str(DRILL "\n"));
     else if (client_restore_pending(worker->client))
         request_reply(request, 503, "text/plain", slice_str(RESTORING "\n"));
+    else if (client_upgrade_pending(worker->client))
+        request_reply(request, 503, "text/plain", slice_str(UPGRADING "\n"));
     else
         request_reply(request, 503, "text/plain", slice_str(WORKER_UNREADY));
 }
@@ -110,6 +113,8 @@ static void say_unled(struct worker *worker, uint64_t now_ms)
         diag_error(&worker->diag, "chatd", SUPERSEDED);
     else if (client_restore_pending(worker->client))
         diag_warn(&worker->diag, "chatd", RESTORING);
+    else if (client_upgrade_pending(worker->client))
+        diag_warn(&worker->diag, "chatd", UPGRADING);
     else
         diag_warn(&worker->diag, "chatd", "no leader known partitions=%u of=%u%s", partitions - led,
                   partitions,

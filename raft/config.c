@@ -173,6 +173,11 @@ static int set_trust_clock(void *arg, const char *value, const char **why)
     return option_switch(value, &((struct config *)arg)->trust_clock, why);
 }
 
+static int set_upgrade_data(void *arg, const char *value, const char **why)
+{
+    return option_switch(value, &((struct config *)arg)->upgrade_data, why);
+}
+
 static int set_check(void *arg, const char *value, const char **why)
 {
     (void)value;
@@ -247,6 +252,10 @@ static const struct option rows[] = {
      "let retention catch up at once after a jump of the clock, a long downtime or a restore; "
      "a wrong clock then deletes messages early (default: off)",
      set_trust_clock},
+    {"upgrade-data", "yes|no",
+     "open a data directory that is too old for a rolling upgrade; stop all nodes first, because "
+     "this cannot be undone (default: no)",
+     set_upgrade_data},
     LOGGING_OPTIONS(set_level, set_format),
     {"check", NULL, "check the configuration and exit", set_check},
     {"help", NULL, "show this help and exit", set_help},

@@ -23,7 +23,7 @@ struct config {
     struct s3_settings cold;
     uint64_t memory_bytes;
     struct logging logging;
-    bool trust_clock;
+    bool trust_clock, upgrade_data;
     bool check, help, version;
 };
 

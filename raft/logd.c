@@ -143,6 +143,7 @@ static int daemon_start_node(struct daemon *daemon)
         .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
         .disk_id = daemon->disk_id,
         .trust_clock = daemon->config.trust_clock,
+        .upgrade_data = daemon->config.upgrade_data,
         .version = parley_version,
         .replaced = daemon_replaced,
         .arg = daemon};
@@ -262,6 +263,9 @@ static int daemon_check(struct daemon *daemon)
     if (err == 0 && identity.cluster != 0)
         err = folder_keys_check(env_uv_env(daemon->uv), daemon->config.dir, &daemon->data_keys,
                                 daemon->why, sizeof(daemon->why));
+    if (err == 0 && identity.cluster != 0)
+        err = node_check_level(daemon->config.dir, &identity, daemon->config.upgrade_data,
+                               daemon->why, sizeof(daemon->why));
     env_uv_destroy(daemon->uv);
     s3_store_close(daemon->bucket);
     tls_keys_close(daemon->keys);

@@ -4,6 +4,7 @@
 #include "admin/cli/cli.h"
 #include "admin/cli/drill_folder.h"
 #include "admin/cli/loop.h"
+#include "log/base/level.h"
 #include "log/env/env_uv_step.h"
 #include "raft/client/choice.h"
 #include "raft/program/drill.h"
@@ -83,7 +84,14 @@ static int client_open(struct cli *cli, struct cli_link *link, bool wait)
                         "the cluster at %s was superseded by a recovery: list the new cluster's "
                         "nodes in --nodes",
                         ADDRESS_TEXT(&cli->nodes[0]));
-    return err == 0 ? 0 : cli_no_node(cli, err);
+    if (err != 0) return cli_no_node(cli, err);
+    /* Old data is not ready for use, and old nodes must not get new formats before a rollback. */
+    unsigned level = client_map_level(link->client);
+    if (!level_is_unfinished(level) || cli->changes_nodes) return 0;
+    return cli_fail(EXIT_UNHEALTHY,
+                    "the cluster is still at level %u: run `parley cluster upgrade` with the "
+                    "version that the nodes have",
+                    level);
 }
 
 int cli_open(struct cli *cli, struct cli_link *link, bool wait)

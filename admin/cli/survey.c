@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "chatd/health/facts.h"
-#include "log/base/level.h"
 #include "raft/wire/supersedes.h"
 
 uint64_t survey_number(const json_t *tree, const char *key)
@@ -197,22 +196,12 @@ unsigned survey_node(const struct survey *survey, unsigned place)
     return (unsigned)own;
 }
 
-/* Builds from before levels do not say what they know. */
-unsigned survey_knows(const struct said *said)
-{
-    if (said->tree == NULL) return 0;
-    uint64_t level = survey_number(said->tree, "level_max");
-    return level == 0 ? LEVEL_FIRST : (unsigned)level;
-}
-
 /* It never falls, so the highest is the newest. */
 unsigned survey_level(const struct survey *survey)
 {
     unsigned highest = 0;
     for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const json_t *tree = survey->nodes[i].tree;
-        uint64_t level = survey_number(tree, "level");
-        if (level == 0 && json_object_get(tree, "partitions") != NULL) level = LEVEL_FIRST;
+        uint64_t level = survey_number(survey->nodes[i].tree, "level");
         if (level > highest) highest = (unsigned)level;
     }
     return highest;
@@ -221,7 +210,9 @@ unsigned survey_level(const struct survey *survey)
 unsigned survey_all_know(const struct survey *survey)
 {
     unsigned level = UINT_MAX;
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++)
-        if (survey_knows(&survey->nodes[i]) < level) level = survey_knows(&survey->nodes[i]);
+    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
+        uint64_t own = survey_number(survey->nodes[i].tree, "level_max");
+        if (own < level) level = (unsigned)own;
+    }
     return level;
 }

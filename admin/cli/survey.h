@@ -59,7 +59,7 @@ bool survey_conflict(const struct survey *survey, char out[SURVEY_CONFLICT_BYTES
 uint64_t survey_number(const json_t *tree, const char *key);
 /* Whether the field is equal in both. */
 bool survey_same(const json_t *a, const json_t *b, const char *key);
-/* The version of a cluster map: a number, or above level 1 the same as text. 0: there is no map. */
+/* The version of a cluster map: text, or a number. 0: there is no map. */
 uint64_t survey_version(const json_t *map);
 /* What the member with the newest cluster map said; NULL: no member answered. */
 const json_t *survey_newest(const struct survey *survey);
@@ -87,8 +87,6 @@ MUST_CHECK int survey_ask_mapped(struct survey *survey);
 enum survey_place survey_place(const struct said *said);
 /* Whether another node is connected to the node of this number. */
 bool survey_connected(const struct survey *survey, uint64_t number);
-/* The highest level that its build knows (log/base/level.h); 0: it did not answer. */
-unsigned survey_knows(const struct said *said);
 unsigned survey_all_know(const struct survey *survey); /* The lowest of those, or UINT_MAX. */
 /* The level of the cluster, as the node with the newest map has it; 0: nobody belongs to one. */
 unsigned survey_level(const struct survey *survey);

@@ -13,7 +13,6 @@ target_sources(parley PRIVATE
   key_report.c
   map.c
   move.c
-  node_version.c
   partitions.c
   plan.c
   region_report.c

@@ -170,10 +170,8 @@ static int nodes_list(const struct cli *cli, const struct fresh *fresh, struct i
     return 0;
 }
 
-/* Complete a map that has its id and its numbers of partitions and replicas. holder is as in
- * layout_new_cluster. */
-static int map_make(const struct cli *cli, const struct fresh *fresh, uint8_t holder,
-                    struct identity *map)
+/* Complete a map that has its id and its numbers of partitions and replicas. */
+static int map_make(const struct cli *cli, const struct fresh *fresh, struct identity *map)
 {
     const char *zones[NODES_MAX];
     char why[STATUS_POLL_WHY_BYTES];
@@ -185,9 +183,8 @@ static int map_make(const struct cli *cli, const struct fresh *fresh, uint8_t ho
         const json_t *said = said_by(fresh, place_of(fresh, map->nodes[i].number));
         zones[i] = json_string_value(json_object_get(said, "zone"));
     }
-    if (layout_new_cluster(map, zones, holder, why) != 0)
+    if (layout_new_cluster(map, zones, why) != 0)
         return cli_fail(EXIT_FAILED, "no cluster was created: %s", why);
-    if (identity_exceeds_legacy_limits(map)) form_warn_of_old_clients();
     return 0;
 }
 
@@ -199,15 +196,6 @@ static json_t *map_json(const struct identity *map)
     buf_free(&text);
     CHECK(tree != NULL);
     return tree;
-}
-
-void form_warn_of_old_clients(void)
-{
-    if (output_is_json()) return;
-    fprintf(stderr,
-            "parley: warning: front-ends, `parley` commands and C clients of versions 0.1 and 0.2 "
-            "cannot use a cluster with more than %u nodes or %u partitions\n",
-            (unsigned)LEGACY_NODES_MAX, (unsigned)LEGACY_PARTITIONS_MAX);
 }
 
 /* ---- forming ---- */
@@ -290,7 +278,7 @@ static int map_new(const struct cli *cli, const struct cli_link *link, const str
     map->cluster = env_random(link->env) | 1;
     map->parts_count = shape->partitions;
     map->replicas_count = shape->replicas;
-    int rv = map_make(cli, fresh, 0, map);
+    int rv = map_make(cli, fresh, map);
     if (rv == 0) *out = map_json(map);
     if (rv == 0 && !output_is_json()) group_report_print_map(map);
     fflush(stdout);
@@ -350,8 +338,7 @@ static int filled_check(const struct fresh *fresh, unsigned level)
                         "nodes, or stop that cluster's nodes and move their data directories aside",
                         number_of(fresh->member),
                         json_string_value(json_object_get(fresh->member, "cluster")));
-    if (!json_is_integer(json_object_get(said_by(fresh, 0), "backup")) ||
-        level_common(fresh) < level)
+    if (level_common(fresh) < level)
         return cli_fail(EXIT_FAILED,
                         "the backup needs a newer version of Parley than some of these nodes run: "
                         "upgrade them first");
@@ -432,14 +419,11 @@ int form_filled(struct cli *cli, struct cli_link *link, const struct form_data *
     map->round_trip_ms = data->regions.round_trip_ms;
     map->lead_zones_count = data->regions.lead_zones_count;
     memcpy(map->lead_zones, data->regions.lead_zones, sizeof(map->lead_zones));
-    /* Nodes of 0.3 and earlier cannot both start some partitions and join others. */
-    bool has_holder = cli->nodes_count <= REPLICAS_MAX && level_common(&fresh) <= LEVEL_SCALE;
-    uint8_t holder = has_holder ? (uint8_t)number_of(said_by(&fresh, 0)) : 0;
     if (rv == 0) rv = numbers_check(cli, &fresh);
     if (rv == 0) rv = filled_check(&fresh, data->level);
-    if (rv == 0) rv = map_make(cli, &fresh, holder, map);
-    if (map->level >= LEVEL_SUPERSEDE) supersedes_store(&data->supersedes, map);
-    if (rv == 0 && !has_holder) rv = data->choose(data->arg, &fresh.survey, seeding.places);
+    if (rv == 0) rv = map_make(cli, &fresh, map);
+    supersedes_store(&data->supersedes, map);
+    if (rv == 0) rv = data->choose(data->arg, &fresh.survey, seeding.places);
     if (rv == 0 && data->fill != NULL) {
         joiners_mark(&fresh, map, &seeding);
         rv = data->fill(data->arg, map->cluster, map->level, seeding.places);

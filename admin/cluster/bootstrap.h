@@ -18,9 +18,6 @@ unsigned form_machines_count(const struct cli *cli);
  * message. */
 MUST_CHECK int form_check_nodes(const struct cli *cli);
 
-/* Print that the cluster is about to be too large for versions 0.1 and 0.2, except with --json. */
-void form_warn_of_old_clients(void);
-
 struct form_shape {
     unsigned partitions;
     unsigned replicas; /* Per partition. 0: one on every machine, or 3 with node groups. */

@@ -6,7 +6,6 @@
 #include "chatd/db/cluster.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 
 /* ---- the front-ends ---- */
@@ -188,7 +187,6 @@ static void holder_print(const struct holder *holder)
 void key_report_print(const struct key_report *report)
 {
     bool any = false, down = false;
-    unsigned level = survey_level(report->survey);
     for (size_t i = 0; i < holders_count(report); i++) {
         struct holder holder = holder_at(report, i);
         any |= json_array_size(holder.keys) > 0 || holder.reload_error[0] != '\0';
@@ -198,10 +196,7 @@ void key_report_print(const struct key_report *report)
         output_text("encryption at rest: off%s\n", down ? " on the nodes that respond" : "");
         return;
     }
-    output_text("encryption at rest:%s\n",
-                level > 0 && level < LEVEL_DATA_KEYS
-                    ? " not in effect until you run `parley cluster upgrade`"
-                    : "");
+    output_text("encryption at rest:\n");
     for (size_t i = 0; i < holders_count(report); i++) {
         struct holder holder = holder_at(report, i);
         holder_print(&holder);

@@ -6,7 +6,6 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/sync.h"
 #include "chatd/db/schema.h"
-#include "log/base/level.h"
 #include "raft/wire/map_txn.h"
 
 enum {
@@ -49,10 +48,7 @@ int map_write(const struct cli *cli, struct cli_link *link, json_t *map, const c
     int rv = record_begin(cli, link, what, "", "", &audit);
     if (rv != 0) return rv;
     uint64_t version = survey_version(map) + 1;
-    bool text = survey_number(map, "level") > LEVEL_FIRST;
-    json_object_set_new(map, "version",
-                        text ? json_sprintf("%llu", (unsigned long long)version)
-                             : json_integer((json_int_t)version));
+    json_object_set_new(map, "version", json_sprintf("%llu", (unsigned long long)version));
     char *json = json_dumps(map, JSON_COMPACT);
     struct sync_write write = {{.deadline_ms = DEADLINE_MS, .done = sync_written}, link->task};
     client_map_put(link->client, slice_str(json), version, &write.request);

@@ -112,19 +112,6 @@ static void print_resize_plan(const struct resize_job *r)
     fflush(stdout);
 }
 
-/* Warn if the cluster will grow to more nodes than clients of versions 0.1 and 0.2 support. */
-static int old_clients_check(const struct resize_job *r, bool dry_run)
-{
-    const struct client_resize *request = &r->request;
-    if (request->kind != RESIZE_ADD || request->begun || request->nodes_count <= LEGACY_NODES_MAX ||
-        request->nodes_count - request->count > LEGACY_NODES_MAX ||
-        request->partitions_count > LEGACY_PARTITIONS_MAX)
-        return 0;
-    form_warn_of_old_clients();
-    if (dry_run || !prompt_possible() || prompt_continue(r->link)) return 0;
-    return cli_fail(EXIT_USAGE, "nothing was done: upgrade those programs first");
-}
-
 /* ---- executing the plan ---- */
 
 /* Print the reason for waiting, unless it was just printed. */
@@ -218,7 +205,6 @@ static int resize_connected(struct cli *cli, struct resize_job *r, bool dry_run)
     if (rv == 0 && !output_is_json()) print_resize_plan(r);
     for (unsigned i = 0; rv == 0 && r->request.kind == RESIZE_ADD && i < r->request.count; i++)
         rv = conditions_check_new_node(cli, &r->request.at[i]);
-    if (rv == 0) rv = old_clients_check(r, dry_run);
     if (rv == 0 && !dry_run && !r->request.over) rv = plan_run(cli, r);
     if (rv == 0 && output_is_json()) plan_print_json(&r->request, kind_names[r->request.kind]);
     return rv;
@@ -227,12 +213,14 @@ static int resize_connected(struct cli *cli, struct resize_job *r, bool dry_run)
 static int resize(struct cli *cli, struct resize_job *r)
 {
     const struct resize_options *options = cli->options;
+    cli->changes_nodes = true;
     int rv = cli_connect_to_change(cli);
     return rv != 0 ? rv : resize_connected(cli, r, options->plan);
 }
 
 int resize_run(struct cli *cli, const struct client_resize *request, bool dry_run)
 {
+    cli->changes_nodes = true;
     int rv = cli_connect(cli);
     return rv != 0 ? rv : resize_connected(cli, &(struct resize_job){.request = *request}, dry_run);
 }

@@ -11,13 +11,14 @@
 #include "admin/cluster/group_report.h"
 #include "admin/cluster/health.h"
 #include "admin/cluster/key_report.h"
-#include "admin/cluster/node_version.h"
 #include "admin/cluster/region_report.h"
+#include "admin/cluster/upgrade.h"
+#include "chatd/health/upgrade.h"
 #include "chatd/proto/json.h"
 #include "log/base/pack.h"
 #include "raft/program/cert_watch.h"
 
-enum { LIST_BYTES = 1400, HANDOVER_POLLS = 3, HANDOVER_PAUSE_MS = 100 };
+enum { LIST_BYTES = 1400, VERSION_BYTES = 48, HANDOVER_POLLS = 3, HANDOVER_PAUSE_MS = 100 };
 
 /* "0-3,7": the partitions whose words are these. */
 static void parts_list(const struct part_view *views, unsigned count, const char *words,
@@ -60,7 +61,7 @@ static json_t *front_ends_json(const struct health_facts *facts)
     for (size_t i = 0; i < json_array_size(facts->front_ends); i++) {
         const json_t *front = json_array_get(facts->front_ends, i);
         json_array_append_new(list, json_pack("{s:s, s:s}", "name", json_member_text(front, "name"),
-                                              "version", health_version(front)));
+                                              "version", json_member_text(front, "version")));
     }
     return list;
 }
@@ -74,7 +75,7 @@ static void front_ends_print(const struct health_facts *facts)
         printf("%s ", i == 0 ? "" : ",");
         output_escaped(json_member_slice(front, "name"));
         printf(" (");
-        output_escaped(slice_str(health_version(front)));
+        output_escaped(json_member_slice(front, "version"));
         putchar(')');
     }
     putchar('\n');
@@ -91,18 +92,21 @@ static void status_json(const struct survey *survey, const struct part_view *vie
         snprintf(address, sizeof(address), "%s", ADDRESS_TEXT(&survey->cli->nodes[i]));
         json_t *node = json_pack("{s:s, s:b, s:s}", "address", address, "up", said->tree != NULL,
                                  "problem", health_of_node(facts, i, words));
-        json_object_set_new(node, "version", json_pack("s?", node_version(said)));
+        json_object_set_new(node, "version",
+                            json_pack("O?", json_object_get(said->tree, "version")));
         json_object_set_new(node, "change", change_json(said));
         if (said->tree != NULL) json_object_set(node, "status", said->tree);
         json_array_append_new(nodes, node);
     }
+    int64_t due_ms = upgrade_due_ms(facts);
     char advice[ADVICE_BYTES];
-    output_json(json_pack(
-        "{s:b, s:s, s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:O?}", "healthy", (int)healthy, "advice",
-        advice_text(survey, advice), "level", (int)survey_level(survey), "nodes", nodes,
-        "partitions", health_json(views, count), "encryption_at_rest", key_report_json(keys),
-        "cold_problems", cold_nodes_problems(survey), "conditions", conditions_json(facts),
-        "front_ends", front_ends_json(facts), "backups", backups));
+    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:O?, s:o}", "healthy",
+                          (int)healthy, "advice", advice_text(survey, advice), "level",
+                          (int)survey_level(survey), "nodes", nodes, "partitions",
+                          health_json(views, count), "encryption_at_rest", key_report_json(keys),
+                          "cold_problems", cold_nodes_problems(survey), "conditions",
+                          conditions_json(facts), "front_ends", front_ends_json(facts), "backups",
+                          backups, "upgrade_ms", due_ms != 0 ? json_integer(due_ms) : json_null()));
 }
 
 static bool cert_expires_soon(const json_t *tree)
@@ -138,9 +142,21 @@ static void place_print(const struct said *said, unsigned number)
     putchar('\n');
 }
 
+/* Write the release and the commit, as in "0.6.0 (2c63ba50)". admin/version defines the format. */
+static const char *version_short(const struct said *said, char out[VERSION_BYTES])
+{
+    const char *version = json_member_text(said->tree, "version");
+    char release[16], commit[24];
+    if (sscanf(version, "%15[0-9.]+%*[0-9.]g%23s", release, commit) == 2)
+        snprintf(out, VERSION_BYTES, "%s (%s)", release, commit);
+    else
+        snprintf(out, VERSION_BYTES, "%s", version);
+    return out;
+}
+
 static void node_row(const struct said *said, const char *address, const char *words)
 {
-    char up[24], room[24], version[NODE_VERSION_BYTES], cert[HEALTH_TEXT_BYTES];
+    char up[24], room[24], version[VERSION_BYTES], cert[HEALTH_TEXT_BYTES];
     cert_words(said->tree, cert);
     snprintf(up, sizeof(up), "%llu s",
              (unsigned long long)survey_number(said->tree, "uptime_ms") / 1000);
@@ -148,7 +164,7 @@ static void node_row(const struct said *said, const char *address, const char *w
              (double)survey_number(said->tree, "disk_free_bytes") / (1024.0 * 1024 * 1024));
     printf("%-5llu %-22s %-17s %-6u %-9s %-11s %s%s",
            (unsigned long long)survey_number(said->tree, "node"), address,
-           node_version_short(said, version), node_leads(said->tree), up, room,
+           version_short(said, version), node_leads(said->tree), up, room,
            words[0] == '\0' ? "ok" : words, cert);
 }
 
@@ -204,7 +220,6 @@ static void problems_print(const struct survey *survey, const struct health_fact
     if (nodes_print("the table shows problems with ", numbers)) putchar('\n');
 }
 
-/* Earlier builds do not tell. */
 static void encrypted_print(const struct survey *survey)
 {
     char number[HEALTH_TEXT_BYTES];
@@ -308,11 +323,7 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     group_report_print_map(&survey->map);
     printf("partitions: %u, %u with a leader\n", count, led);
     region_report_status(survey);
-    if (survey_level(survey) > 0)
-        printf("cluster level: %u%s\n", survey_level(survey),
-               survey_all_know(survey) > survey_level(survey)
-                   ? "; all nodes support a higher one: run `parley cluster upgrade`"
-                   : "");
+    upgrade_print_level(facts, survey_level(survey));
     for (unsigned p = 0; p < count; p++) {
         bool first = views[p].words[0] != '\0';
         for (unsigned q = 0; q < p && first; q++)

@@ -1,70 +1,53 @@
-/* admin/cluster/upgrade.c -- parley cluster upgrade: the cluster's level rises to what this build
- * knows.
+/* admin/cluster/upgrade.c -- parley cluster upgrade: raises the cluster level to LEVEL_MAX.
  *
- * Every node says what it is -> the map gets the level -> wait until every node goes by it. Run
- * again, it goes on where it was. */
+ * Check that all daemons support the level -> prepare data from before LEVEL_FLOOR -> write the
+ * level to the map -> wait until every node has saved it. Each step can be repeated, so running the
+ * command again resumes it. */
+#include "admin/cluster/upgrade.h"
 
+#include "admin/check/checker.h"
+#include "admin/cluster/conditions.h"
 #include "admin/cluster/map.h"
 #include "chatd/db/roster.h"
-#include "chatd/health/front_end.h"
-#include "chatd/proto/json.h"
+#include "chatd/health/upgrade.h"
 #include "log/base/level.h"
+#include "raft/program/cert.h"
 
-enum { LISTEN_MS = 1500 }; /* Three heartbeats of each front-end. */
-
-/* Fail with every node that keeps the cluster from the new level, if there is any. */
-static int check_nodes(const struct survey *survey)
+/* Fail unless every daemon supports the new level. An old front-end would ignore its rules. */
+static int check_daemons(struct cli *cli, const struct survey *survey)
 {
-    struct buf why = {0};
-    for (unsigned i = 0; i < survey->cli->nodes_count; i++) {
-        const struct said *said = &survey->nodes[i];
-        unsigned node = survey_node(survey, i);
-        if (said->tree == NULL)
-            buf_printf(&why, "; node %u is not responding (%s)", node, err_text(said->err));
-        else if (survey_knows(said) < LEVEL_MAX)
-            buf_printf(&why,
-                       "; node %u supports only cluster level %u: install a newer version on it",
-                       node, survey_knows(said));
-        else if (json_object_get(said->tree, "partitions") == NULL)
-            buf_printf(&why,
-                       "; node %u is not serving any partition: run `parley status` to see why",
-                       node);
-    }
-    if (why.len == 0) return 0;
-    cli_fail(EXIT_UNHEALTHY, "cannot upgrade to cluster level %u until every node is ready: %.*s",
-             (unsigned)LEVEL_MAX, (int)why.len - 2, (const char *)why.data + 2);
-    buf_free(&why);
-    return EXIT_UNHEALTHY;
+    struct health_facts facts;
+    struct buf *obstacles = task_buf(cli->link->task);
+    conditions_of_survey(survey, &facts);
+    conditions_read_stored(cli, cli->link, &facts);
+    (void)upgrade_obstacles(&facts, obstacles);
+    if (obstacles->len == 0) return 0;
+    return cli_fail(EXIT_UNHEALTHY,
+                    "cannot upgrade to cluster level %u until every node and front-end runs the "
+                    "new version: %.*s",
+                    (unsigned)LEVEL_MAX, (int)obstacles->len, (const char *)obstacles->data);
 }
 
-/* Fail if a running front-end is too old, because it would ignore the rules of the new level. */
-static int check_front_ends(struct cli_link *link)
+/* Older releases could leave a change half done after a crash. No front-end is serving yet, so a
+ * difference need not last to be a problem. A check that fails must not keep the chat down. */
+static void repair(struct task *task)
 {
-    const json_t *sessions;
-    struct stream_head head;
-    struct assignment *members = assignment_open(link->client, slice_str(JOBS_STREAM));
-    assignment_leave(members); /* This prompts the others' heartbeats, but takes no work. */
-    int err = db_head(link->task, slice_str(JOBS_STREAM), &head);
-    cli_sleep(link, LISTEN_MS);
-    unsigned count = front_ends_below(link->task, members, LEVEL_MAX, &sessions);
-    assignment_close(members);
-    if (err != 0 || sessions == NULL)
-        return cli_fail(EXIT_UNHEALTHY, "cannot list the front-ends: run `parley status`");
-    if (count == 0) return 0;
-    struct buf *names = task_buf(link->task);
-    unsigned named = 0;
-    for (size_t i = 0; i < json_array_size(sessions); i++) {
-        const json_t *front = json_array_get(sessions, i);
-        if (health_number(front, "level") >= LEVEL_MAX) continue;
-        buf_printf(names, "; %s runs %s", json_member_text(front, "name"), health_version(front));
-        named++;
-    }
-    if (named < count)
-        buf_printf(names, "; %u of them run%s 0.3", count - named, count - named == 1 ? "s" : "");
-    return cli_fail(EXIT_UNHEALTHY,
-                    "cannot upgrade to cluster level %u until every front-end is upgraded or "
-                    "stopped: %.*s. Check `chatd --version` on each machine",
-                    (unsigned)LEVEL_MAX, (int)names->len - 2, (const char *)names->data + 2);
+    struct check check = {.task = task, .options = &(struct check_options){.repair = true}};
+    check_copies(&check);
+    if (check.err != 0 || check.repaired_count < check.problems_count)
+        fprintf(stderr, "parley: warning: %s: run `parley check --repair` after the upgrade\n",
+                check.err != 0 ? "the data was not checked completely" : "some problems remain");
+}
+
+static int prepare_old_data(struct task *task, unsigned level)
+{
+    /* Encryption could lock the existing clients and bots out of a chat. */
+    int err = level < LEVEL_ENCRYPTION ? encryption_turn_off(task) : 0;
+    if (err != 0)
+        return cli_fail(EXIT_UNHEALTHY, "cannot write the organization's settings: %s",
+                        err_text(err));
+    repair(task);
+    return 0;
 }
 
 /* Whether every node has the level on its disk. */
@@ -78,23 +61,60 @@ static bool is_taken(const struct survey *survey)
 static int raise_level(struct cli *cli, const struct survey *survey)
 {
     json_t *map;
-    int rv = check_nodes(survey);
-    if (rv == 0) rv = cli_connect(cli);
-    if (rv == 0) rv = check_front_ends(cli->link);
+    cli->changes_nodes = true;
+    int rv = cli_connect(cli);
+    if (rv == 0) rv = check_daemons(cli, survey);
     if (rv != 0) return rv;
     int err = map_read(cli->link, survey, &map);
     if (err != 0) return cli_fail(EXIT_UNHEALTHY, "cannot read the cluster map: %s", err_text(err));
-    /* Encryption could lock the existing clients and bots out of a chat. */
-    if (survey_number(map, "level") < LEVEL_ENCRYPTION) err = encryption_turn_off(cli->link->task);
-    if (err != 0) {
-        rv =
-            cli_fail(EXIT_UNHEALTHY, "cannot write the organization's settings: %s", err_text(err));
-    } else if (survey_number(map, "level") < LEVEL_MAX) {
+    unsigned level = (unsigned)survey_number(map, "level");
+    if (level_is_unfinished(level)) rv = prepare_old_data(cli->link->task, level);
+    if (rv == 0 && level < LEVEL_MAX) {
         json_object_set_new(map, "level", json_integer(LEVEL_MAX));
         rv = map_write(cli, cli->link, map, "cluster.upgrade");
     }
     json_decref(map);
     return rv == 0 ? map_await(cli, survey_make, is_taken, "cluster level") : rv;
+}
+
+int upgrade_finish(struct cli *cli)
+{
+    struct survey survey;
+    int rv = survey_make(cli, &survey);
+    if (rv != 0) return rv;
+    rv = raise_level(cli, &survey);
+    survey_free(&survey);
+    return rv;
+}
+
+static void print_schedule(const struct health_facts *facts)
+{
+    struct buf obstacles = {0};
+    char date[CERT_DATE_BYTES];
+    bool old = upgrade_obstacles(facts, &obstacles);
+    int64_t due_ms = old ? 0 : upgrade_due_ms(facts);
+    if (due_ms != 0) {
+        cert_date(due_ms, date);
+        printf("; rises to %u on %s, after which you cannot roll back", (unsigned)LEVEL_MAX, date);
+    }
+    if (obstacles.len > 0) {
+        printf("; cannot rise while ");
+        output_escaped(buf_bytes(&obstacles));
+    } else if (json_array_size(facts->front_ends) == 0) {
+        printf("; cannot rise by itself without a front-end: run `parley cluster upgrade`");
+    } else if (due_ms == 0) {
+        printf("; will rise to %u by itself, and the date appears here in a minute or two",
+               (unsigned)LEVEL_MAX);
+    }
+    buf_free(&obstacles);
+}
+
+void upgrade_print_level(const struct health_facts *facts, unsigned level)
+{
+    if (level == 0) return;
+    printf("cluster level: %u", level);
+    if (level < LEVEL_MAX && !level_is_unfinished(level)) print_schedule(facts);
+    putchar('\n');
 }
 
 static int run(struct cli *cli)
@@ -116,11 +136,11 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_CLUSTER_UPGRADE = {
     .name = "cluster upgrade",
-    .summary = "Finish a rolling upgrade by raising the cluster level",
+    .summary = "Finish an upgrade by raising the cluster level",
     .details =
-        "Run this command when every node and front-end has the new release. The command enables "
-        "that release's features. It cannot be undone: older releases no longer start on the "
-        "cluster's data directories.",
+        "The command enables the new release's features at once, instead of after the waiting "
+        "period. Every node and front-end must run that release. It cannot be undone: older "
+        "releases no longer start on the cluster's data directories.",
     .example = "parley cluster upgrade",
     .shared = CLI_CLUSTER,
     .run = run,

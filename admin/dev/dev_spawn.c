@@ -102,6 +102,7 @@ int dev_spawn_logd(const struct dev *dev, uint64_t i)
     /* Programs may connect without a certificate if they run as the same Unix user as the cluster.
      * Other local users still need a certificate. */
     arg(&args, "--cluster-tls", "own");
+    arg(&args, "--upgrade-data", "yes"); /* All nodes start together, so this is safe. */
     struct cold_setting cold[COLD_SETTINGS];
     cold_options_list(&dev->options->cold, cold);
     for (size_t k = 0; k < COLD_SETTINGS; k++)

@@ -7,9 +7,11 @@
 
 #include "admin/cli/survey.h"
 #include "admin/cluster/bootstrap.h"
+#include "admin/cluster/upgrade.h"
 #include "admin/dev/dev_impl.h"
 #include "admin/restore/restore.h"
 #include "chatd/db/roster.h"
+#include "log/base/level.h"
 
 enum { STARTUP_MS = 20000 }; /* The startup timeout. It allows time for a node to replay its WAL. */
 
@@ -83,6 +85,9 @@ int dev_start_nodes(struct dev *dev)
                           &(struct form_shape){.partitions = (unsigned)dev->partitions_count}, true,
                           cluster);
     if (rv == 0) rv = form_wait_leaders(&link, check_nodes_running, dev);
+    if (rv == 0 && level_is_unfinished(client_map_level(link.client)))
+        rv = upgrade_finish(dev->cli);
+    cli_disconnect(dev->cli);
     int err = rv == 0 && dev->options->no_encryption ? encryption_turn_off(link.task) : 0;
     if (err != 0) rv = cli_fail(EXIT_FAILED, "cannot turn off encryption: %s", err_text(err));
     cli_close(&link);

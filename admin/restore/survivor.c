@@ -123,7 +123,6 @@ int survivor_copy_open(struct cli_link *link, struct offline *node, part_t part,
                                         .part = part,
                                         .owner = node->identity.cluster,
                                         .budget = &out->budget,
-                                        .level = &node->identity.level,
                                         .keys = &node->keys};
     if (store_open(link->env, &config, &out->store, why, sizeof(why)) != 0)
         return cli_fail(EXIT_FAILED, "%s", why);

@@ -17,6 +17,7 @@
 #include "raft/program/start.h"
 
 enum {
+    UPGRADE_DAYS_DEFAULT = 7,
     OIDC_DAYS_DEFAULT = 7,
     OIDC_DAYS_MAX = 365,          /* As long as any browser is signed in. */
     MEMORY_BYTES_MIN = 128 << 20, /* One password hash takes half of it. */
@@ -152,6 +153,7 @@ SETTER(outbound_dns, config_choice, &config->outbound.resolves, "proxy", "local"
 SETTER(compression, config_off, &config->no_compression)
 SETTER(previews, config_off, &config->no_previews)
 SETTER(health_messages, config_off, &config->no_health_messages)
+SETTER(upgrade_days, config_number, &config->upgrade_days, 1, 90, "1 to 90 days")
 SETTER(log_level, logging_set_level, &config->logging)
 SETTER(log_format, logging_set_format, &config->logging)
 SETTER(check, config_flag, &config->check)
@@ -538,6 +540,10 @@ static const struct option OPTIONS[] = {
     {"health-messages", "on|off",
      "tell administrators and channels about health conditions, by message and email (default: on)",
      set_health_messages},
+    {"upgrade-days", "1-90",
+     "after an upgrade, allow a rollback for this many days before raising the cluster level "
+     "(default: 7)",
+     set_upgrade_days},
     {"apns", "SERVER",
      "send push notifications to your iOS app through this server: https://api.push.apple.com",
      set_apns},
@@ -801,6 +807,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     const char *missing = NULL;
     *config = (struct front_config){
         .logging = LOGGING_DEFAULT,
+        .upgrade_days = UPGRADE_DAYS_DEFAULT,
         .oidc = {.days = OIDC_DAYS_DEFAULT},
         .ldap = {.interval_s = LDAP_INTERVAL_S_DEFAULT},
         .files = {.bytes_max = FILE_LIMIT_DEFAULT, .quota = 10 * FILE_LIMIT_DEFAULT},

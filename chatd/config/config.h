@@ -95,7 +95,8 @@ struct front_config {
     bool no_compression;
     bool no_previews; /* Of links. */
     bool no_health_messages;
-    bool check; /* Only read the configuration. */
+    uint64_t upgrade_days; /* The waiting period of chatd/health/upgrade.h. */
+    bool check;            /* Only read the configuration. */
     bool help, version, protocol;
 };
 

@@ -18,4 +18,5 @@ target_sources(parley_chat PRIVATE
   namespaces.c
   op_health.c
   recipient_cache.c
-  records.c)
+  records.c
+  upgrade.c)

@@ -8,7 +8,6 @@
 #include "chatd/live/permit.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 
 enum {
     PAUSE_MS = 20, /* After each bot, and after each page of people. */
@@ -154,7 +153,7 @@ static void scan_people(struct task *task, struct account_scan *scan)
 void account_scan_run(struct task *task, struct worker *worker, struct account_scan *scan,
                       bool lacks_ldap)
 {
-    if (task->scheduler->stopped || client_level(task->client) < LEVEL_JOB_REPORTS) return;
+    if (task->scheduler->stopped) return;
     if (!lacks_ldap)
         *scan = (struct account_scan){0};
     else if (env_now_ms(task->env) >= scan->due_ms)

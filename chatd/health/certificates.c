@@ -23,9 +23,6 @@ json_t *health_certificates(const struct health_facts *facts)
     for (const struct health_node *node = facts->nodes; node < facts->nodes + facts->nodes_count;
          node++) {
         int64_t until_ms = health_number(node->status, "cert_until_ms");
-        /* Nodes running version 0.3 report only the number of days left. */
-        if (until_ms == 0 && json_object_get(node->status, "cert_days") != NULL)
-            until_ms = facts->now_ms + health_number(node->status, "cert_days") * DAY_MS;
         add_certificate(list, json_sprintf("node %u", node->number), "cluster-cert", 0, until_ms);
     }
     for (size_t i = 0; i < json_array_size(facts->front_ends); i++) {

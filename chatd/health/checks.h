@@ -16,11 +16,11 @@
 /* node_checks.c: can the nodes store messages? */
 node_check check_node_down, check_node_duplicate, check_possible_loss, check_disk_full,
     check_damage, check_disk_slow, check_node_connection, check_subscriptions, check_node_key,
-    check_compaction, check_replica_stopped, check_old_cluster, check_disk_low;
+    check_compaction, check_replica_stopped, check_disk_low;
 cluster_check check_restore, check_partitions, check_replication;
 
 /* service_checks.c: are the front-ends and jobs running, and is all outside data looked after? */
-cluster_check check_no_front_end, check_front_end_cut_off, check_front_end_down,
+cluster_check check_no_front_end, check_front_end_cut_off, check_front_end_down, check_upgrade,
     check_front_end_old, check_front_end_key, check_job_failed, check_job_overdue,
     check_ldap_unsynced, check_bot_suspended, check_outbox, check_files_bucket,
     check_bucket_leftover, check_search_failing, check_search_leftover;

@@ -345,10 +345,9 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
         {"replica_missing", "ParleyNeedsAttention", "A replica is missing",
          CORE | CONDITION_ALL_NODES, .of_cluster = check_replication,
          .advice = "Run `parley partitions`, and repeat any interrupted `parley cluster` command"},
-    [CONDITION_OLD_CLUSTER] = {"old_cluster_running", "ParleyUnhealthy",
-                               "A replaced cluster is running", CORE, .of_node = check_old_cluster,
-                               .advice =
-                                   "Run `systemctl disable --now logd chatd` on the old machines"},
+    [CONDITION_UPGRADE] = {"upgrade_unfinished", "ParleyUnhealthy", "An upgrade is unfinished",
+                           FAULT, .of_cluster = check_upgrade,
+                           .advice = "Run `parley cluster upgrade`"},
     [CONDITION_NO_FRONT_END] = {"no_front_end", "ParleyFrontEndDown", "No front-end is running",
                                 FAULT, .of_cluster = check_no_front_end},
     [CONDITION_FRONT_END_CUT_OFF] =

@@ -6,6 +6,7 @@
 #include "chatd/db/outbox/queue.h"
 #include "chatd/health/namespaces.h"
 #include "chatd/health/records.h"
+#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/client/choice.h"
 #include "raft/client/restored.h"
@@ -112,6 +113,11 @@ void health_read_stored(struct task *task, struct health_facts *facts)
         json_t *report = parse_report(task, item.value, true);
         if (report != NULL && key_strip(item.key, HEALTH_REPORT, &kind))
             json_object_setn(facts->reports, kind.data, kind.len, report);
+    }
+    if (client_level(task->client) < LEVEL_MAX) {
+        const json_t *records = records_read(task, HEALTH_STREAM, RECORD_UPGRADE);
+        if (records == NULL) return;
+        facts->upgrade = json_object_get(records, UPGRADE_WAITING);
     }
     facts->front_ends = db_sessions(task, slice_str(HEALTH_STREAM));
     facts->jobs = read_own(task, RECORD_JOB);

@@ -48,9 +48,10 @@ struct health_facts {
     /* The oldest failing entry of the retry queue, as {change, since_ms}. The object is empty if
      * there is none, and NULL on error. */
     json_t *outbox;
-    json_t *namespaces;  /* See namespaces.h. NULL on error. */
-    json_t *reports;     /* An object keyed by report kind, or NULL on error. */
-    int64_t verified_ms; /* The time of the newest verified backup, or 0 if none. */
+    json_t *namespaces;    /* See namespaces.h. NULL on error. */
+    json_t *reports;       /* An object keyed by report kind, or NULL on error. */
+    int64_t verified_ms;   /* The time of the newest verified backup, or 0 if none. */
+    const json_t *upgrade; /* The record UPGRADE_WAITING (upgrade.h), or NULL. */
 };
 
 /* Read all facts except the nodes' status. Facts that cannot be read are left unset. */
@@ -76,13 +77,6 @@ static inline bool health_flag(const json_t *object, const char *key)
 static inline const json_t *health_partition(const struct health_node *node, size_t number)
 {
     return json_array_get(json_object_get(node->status, "partitions"), number);
-}
-
-/* Return the version in a front-end's session. The sessions of 0.4 do not include it. */
-static inline const char *health_version(const json_t *session)
-{
-    const char *version = json_string_value(json_object_get(session, "version"));
-    return version != NULL ? version : "0.4";
 }
 
 /* Call this after setting facts->nodes and facts->map. */

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "chatd/health/offload.h"
+#include "chatd/health/upgrade.h"
 #include "chatd/net/https.h"
 #include "chatd/proto/json.h"
 #include "chatd/search/index_store.h"
@@ -70,8 +71,8 @@ static void probe_indexes(void *arg)
 }
 
 /* A front-end with a new name takes the place of an absent one, preferably of one that failed.
- * Replacement machines and containers often have new host names. */
-static void replace_absent(struct task *task, json_t *known)
+ * Replacement machines and containers often have new host names. Returns its key, or NULL. */
+static const char *find_absent(struct task *task, json_t *known)
 {
     const json_t *sessions = db_sessions(task, slice_str(HEALTH_STREAM)), *record;
     const char *key, *absent = NULL;
@@ -81,7 +82,7 @@ static void replace_absent(struct task *task, json_t *known)
             (absent == NULL || health_flag(record, "running")))
             absent = key;
     }
-    if (absent != NULL) (void)!record_write(task, RECORD_FRONT_END, absent, NULL);
+    return absent;
 }
 
 static void record_bucket(struct task *task, json_t *url, bool cold)
@@ -102,14 +103,20 @@ void front_end_register(struct task *task, struct front_end *self, const struct 
     struct index_probe probe = {
         .current = worker->front->config->index.folder,
         .candidates = {json_member_text(old, "index"), json_member_text(old, "old_index")}};
-    if (old != NULL)
-        health_offload(task, worker, probe_indexes, &probe);
-    else if (json_object_size(known) > 0)
-        replace_absent(task, known);
+    const char *absent =
+        old == NULL && json_object_size(known) > 0 ? find_absent(task, known) : NULL;
+    /* If an older version wrote the record, this front-end may have been rolled back for a while.
+     */
+    const json_t *before = absent != NULL ? json_object_get(known, absent) : old;
+    if (before != NULL && health_number(before, "level") < LEVEL_MAX && upgrade_cancel(task) != 0)
+        return;
+    if (old != NULL) health_offload(task, worker, probe_indexes, &probe);
+    if (absent != NULL) (void)!record_write(task, RECORD_FRONT_END, absent, NULL);
     if (worker->stop.under_way) return;
-    json_t *record = json_pack("{s:s, s:I, s:b, s:o*, s:s*}", "name", self->name, "cluster",
-                               (json_int_t)client_cluster(task->client), "running", true, "index",
-                               json_string(probe.current), "old_index", probe.abandoned);
+    json_t *record =
+        json_pack("{s:s, s:i, s:I, s:b, s:o*, s:s*}", "name", self->name, "level", LEVEL_MAX,
+                  "cluster", (json_int_t)client_cluster(task->client), "running", true, "index",
+                  json_string(probe.current), "old_index", probe.abandoned);
     if (!json_equal(db_json(task, record), old))
         (void)!record_write(task, RECORD_FRONT_END, self->key, record);
     record_bucket(task, db_json(task, bucket_url(self)), false);
@@ -156,10 +163,11 @@ static json_t *session_json(const struct front_end *self)
     const struct front *front = worker->front;
     int64_t from_ms = 0, until_ms = 0;
     (void)https_validity(front->https, &from_ms, &until_ms);
-    json_t *session = json_pack("{s:o*, s:o*, s:I, s:I, s:s, s:i}", "name", json_string(self->name),
-                                "key", json_string(self->key), "id", (json_int_t)self->id, "member",
-                                (json_int_t)assignment_self(worker->jobs.assignment), "version",
-                                parley_version, "level", LEVEL_MAX);
+    json_t *session =
+        json_pack("{s:o*, s:o*, s:I, s:I, s:s, s:i, s:i}", "name", json_string(self->name), "key",
+                  json_string(self->key), "id", (json_int_t)self->id, "member",
+                  (json_int_t)assignment_self(worker->jobs.assignment), "version", parley_version,
+                  "level", LEVEL_MAX, "upgrade_days", (int)front->config->upgrade_days);
     json_object_update_new(
         session,
         json_pack("{s:b, s:b, s:o*, s:I, s:I, s:I}", "mail", front->config->mail.server != NULL,
@@ -172,7 +180,6 @@ static json_t *session_json(const struct front_end *self)
     /* The index thread reports its index later than this first session, but before the next. */
     if (self->published == NULL && front->config->opensearch.urls_count > 0)
         json_object_set(session, "search_starting", json_true());
-    if (self->old_peers) json_object_set(session, "old_peers", json_true());
     if (self->bucket_fails) json_object_set(session, "bucket_fails", json_true());
     return session;
 }
@@ -205,22 +212,4 @@ void front_end_stop(struct front_end *self)
 {
     if (self->watching) list_remove(&self->watch.link);
     free(self->published);
-}
-
-unsigned front_ends_below(struct task *task, const struct assignment *members, unsigned level,
-                          const json_t **sessions)
-{
-    uint64_t ids[ASSIGNMENT_MEMBERS_MAX];
-    unsigned count = assignment_others(members, ids), old_count = 0;
-    *sessions = db_sessions(task, slice_str(HEALTH_STREAM));
-    for (unsigned i = 0; i < count && *sessions != NULL; i++) {
-        bool current = false;
-        for (size_t k = 0; k < json_array_size(*sessions); k++) {
-            const json_t *session = json_array_get(*sessions, k);
-            current |= (uint64_t)health_number(session, "member") == ids[i] &&
-                       health_number(session, "level") >= level;
-        }
-        old_count += !current;
-    }
-    return old_count;
 }

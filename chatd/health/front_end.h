@@ -17,7 +17,7 @@ struct front_end {
     struct worker *worker;
     int64_t id;                       /* The random key of the session. */
     char name[RECORD_NAME_BYTES_MAX]; /* HOST:PORT, for people. */
-    bool old_peers, bucket_fails;     /* The caller sets these, and the session reports them. */
+    bool bucket_fails;                /* The caller sets this, and the session reports it. */
 
     char key[RECORD_NAME_BYTES_MAX]; /* The fields from here on are private. */
     char *published;
@@ -33,11 +33,5 @@ void front_end_publish(struct front_end *self);
 void front_end_register(struct task *task, struct front_end *self,
                         const struct health_facts *facts);
 void front_end_stop(struct front_end *self); /* Call this before the worker's assignment closes. */
-
-/* Count the members of JOBS_STREAM that do not support `level`, which must be at least
- * LEVEL_JOB_REPORTS. Version 0.3 has no session, so only its heartbeats reveal it. *sessions
- * receives the front-ends' sessions, or NULL on error. */
-unsigned front_ends_below(struct task *task, const struct assignment *members, unsigned level,
-                          const json_t **sessions);
 
 #endif /* CHATD_HEALTH_FRONT_END_H_ */

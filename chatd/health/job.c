@@ -7,14 +7,13 @@
 #include "chatd/health/announce.h"
 #include "chatd/health/front_end.h"
 #include "chatd/health/namespaces.h"
+#include "chatd/health/upgrade.h"
 #include "chatd/s3/failures.h"
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "raft/s3/operations.h"
 
 enum {
     PUBLISH_MS = 5000,
-    OLD_SIGHTINGS = 3,
     SEARCHING_MS = 500, /* The interval until the worker has found the cluster. */
     FIRST_CHECK_MS = 30 * 1000,
     CHECK_MS = 60 * 1000,
@@ -34,8 +33,7 @@ struct health_job {
     struct front_end self;
     uint64_t s3_failures; /* The count at the last check. */
     bool probes_bucket;
-    unsigned old_sightings; /* Checks in a row that found a front-end without a session. */
-    uint64_t unsteady_ms;   /* The start of this job, or the last check that found an outage. */
+    uint64_t unsteady_ms; /* The start of this job, or the last check that found an outage. */
     /* Maps each problem whose state differs from announcer.settled to when that began. Owned. */
     json_t *changing;
     struct account_scan accounts;
@@ -76,13 +74,12 @@ static bool should_announce(const struct health_job *job, const json_t *front_en
     return true;
 }
 
-/* Return whether this front-end has the lowest id of those that support `level`. */
-static bool is_first(const struct health_job *job, const json_t *front_ends, unsigned level)
+/* Return whether this front-end has the lowest id. */
+static bool is_first(const struct health_job *job, const json_t *front_ends)
 {
     for (size_t i = 0; i < json_array_size(front_ends); i++) {
         const json_t *other = json_array_get(front_ends, i);
-        if (health_number(other, "level") >= level && health_number(other, "id") < job->self.id)
-            return false;
+        if (health_number(other, "id") < job->self.id) return false;
     }
     return true;
 }
@@ -106,7 +103,7 @@ static void watch_namespaces(struct health_job *job, const struct health_facts *
         job->worker->scheduler.stopped)
         return;
     job->scanning = json_incref(facts->namespaces);
-    job->measures = is_first(job, facts->front_ends, LEVEL_APPLICATIONS);
+    job->measures = is_first(job, facts->front_ends);
     task_start(task_create(&job->worker->scheduler), scan_lag, job);
 }
 
@@ -122,8 +119,8 @@ static void watch_accounts(struct health_job *job, const struct health_facts *fa
 {
     if (job->scans_accounts || facts->front_ends == NULL || job->worker->stop.under_way) return;
     job->lacks_ldap = health_lacks_ldap(facts);
-    job->scans_accounts = (!is_quiet(job) || announcers == facts->front_ends) &&
-                          is_first(job, announcers, LEVEL_JOB_REPORTS);
+    job->scans_accounts =
+        (!is_quiet(job) || announcers == facts->front_ends) && is_first(job, announcers);
     if (job->scans_accounts)
         task_start(task_create(&job->worker->scheduler), scan_accounts, job);
     else
@@ -152,22 +149,6 @@ static void watch_bucket(struct health_job *job)
         job->probes_bucket = true;
         task_start(task_create(&job->worker->scheduler), probe_bucket, job);
     }
-}
-
-static void check_self(struct task *task, struct health_job *job, const struct health_facts *facts)
-{
-    struct worker *worker = job->worker;
-    const json_t *sessions;
-    if (facts->reports == NULL || worker->jobs.assignment == NULL) return;
-    unsigned level = client_level(task->client);
-    if (level < LEVEL_JOB_REPORTS) return;
-    /* After an election, a front-end's heartbeats can resume before its session does. */
-    if (front_ends_below(task, worker->jobs.assignment, level, &sessions) == 0)
-        job->old_sightings = 0;
-    else if (job->old_sightings < OLD_SIGHTINGS && ++job->old_sightings < OLD_SIGHTINGS)
-        job->check_ms = 0;
-    job->self.old_peers = job->old_sightings == OLD_SIGHTINGS;
-    front_end_register(task, &job->self, facts);
 }
 
 /* ---- deciding what to announce ---- */
@@ -201,8 +182,8 @@ static bool may_be_hidden(const struct found *found, const char *key, enum condi
     bool needs_nodes = condition->of_node != NULL || (condition->flags & CONDITION_ALL_NODES);
     if (needs_nodes && id != CONDITION_NODE_DOWN && (found->conditions >> CONDITION_NODE_DOWN & 1))
         return true;
-    /* A key without a subject stands for any subject. It comes from version 0.4, or from the last
-     * line of a shortened list. */
+    /* A key without a subject stands for any subject. It was stored by version 0.4, or comes from
+     * the last line of a shortened list. */
     if (strcmp(key, condition->name) == 0) return found->conditions >> id & 1;
     return json_object_get(found->problems, condition->name) != NULL;
 }
@@ -270,7 +251,9 @@ static void check(struct task *task, void *arg)
                          !loaded                            ? ANNOUNCER_CUT_OFF
                          : should_announce(job, announcers) ? ANNOUNCER_ACTIVE
                                                             : ANNOUNCER_STANDBY);
-    check_self(task, job, facts);
+    upgrade_watch(task, facts, is_first(job, facts->front_ends));
+    if (facts->reports != NULL && job->worker->jobs.assignment != NULL)
+        front_end_register(task, &job->self, facts);
     job->checking = false;
 }
 

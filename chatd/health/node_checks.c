@@ -144,13 +144,6 @@ void check_node_duplicate(const struct health_facts *facts, const struct health_
         buf_printf(text, "is also running at %s: stop the one that is a copy", node->twin);
 }
 
-void check_old_cluster(const struct health_facts *facts, const struct health_node *node,
-                       struct buf *text)
-{
-    (void)facts;
-    buf_str(text, json_member_text(section(node, "superseded_running"), "text"));
-}
-
 /* ---- disks ---- */
 
 void check_replica_stopped(const struct health_facts *facts, const struct health_node *node,

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "chatd/proto/json.h"
-#include "log/base/level.h"
 
 json_t *records_read(struct task *task, const char *stream, const char *prefix)
 {
@@ -35,7 +34,6 @@ static int store(struct task *task, const char *stream, const char *prefix, cons
 int record_write(struct task *task, const char *kind, const char *name, const json_t *record)
 {
     if (task->scheduler->stopped) return ERR_CANCELED;
-    if (client_level(task->client) < LEVEL_JOB_REPORTS) return ERR_LEVEL;
     const json_t *all = records_read(task, HEALTH_STREAM, kind);
     if (all == NULL) return ERR_NO_LEADER;
     const json_t *old = json_object_get(all, name);

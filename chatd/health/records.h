@@ -8,6 +8,9 @@
 
 #include "chatd/db/cluster.h"
 
+#define RECORD_UPGRADE "u/" /* A kind of record, whose only name is the next one. */
+#define UPGRADE_WAITING "waiting"
+
 enum {
     HEALTH_RECORDS_MAX = 256, /* For each kind. */
     RECORD_NAME_BYTES_MAX = 240,
@@ -17,7 +20,7 @@ enum {
  * NULL on error. */
 json_t *records_read(struct task *task, const char *stream, const char *prefix);
 /* Store a record under the prefix `kind`, such as RECORD_JOB. The record is borrowed; NULL deletes
- * it. Returns ERR_LEVEL below LEVEL_JOB_REPORTS, and ERR_TOO_BIG if there are too many records of
+ * it. Returns ERR_TOO_BIG if there are too many records of
  * this kind. */
 MUST_CHECK int record_write(struct task *task, const char *kind, const char *name,
                             const json_t *record);

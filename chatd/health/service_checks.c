@@ -76,19 +76,21 @@ void check_front_end_cut_off(const struct health_facts *facts, struct buf *lines
     describe_flagged(facts, "cut_off", "cannot reach some partitions", lines);
 }
 
+void check_upgrade(const struct health_facts *facts, struct buf *lines)
+{
+    if (facts->map->level != 0 && level_is_unfinished(facts->map->level))
+        buf_str(lines, "the upgrade is unfinished, so the front-ends do not serve anyone");
+}
+
 void check_front_end_old(const struct health_facts *facts, struct buf *lines)
 {
     static const char PROBLEM[] =
-        "does not support the cluster level, so it may ignore legal holds and other newer rules";
-    if (facts->map->level < LEVEL_JOB_REPORTS) return;
+        "does not support the cluster level, so it may ignore newer rules";
     for (size_t i = 0; i < json_array_size(facts->front_ends); i++) {
         const json_t *front = json_array_get(facts->front_ends, i);
         if (health_number(front, "level") < facts->map->level)
             describe_front_end(lines, json_member_text(front, "name"), PROBLEM);
     }
-    /* Version 0.3 has no session, so only the other front-ends notice it. */
-    if (lines->len == 0 && any_front_end(facts, "old_peers"))
-        buf_printf(lines, "a front-end %s", PROBLEM);
 }
 
 void check_front_end_key(const struct health_facts *facts, struct buf *lines)

@@ -26,7 +26,7 @@ static void key_derive(const struct data_keys *keys, const struct file_key *file
 void index_key_create(struct env *env, const struct data_keys *keys, struct index_key *out)
 {
     struct file_key file;
-    file_key_create(env, keys, NULL, &file);
+    file_key_create(env, keys, &file);
     key_derive(keys, &file, out);
 }
 

@@ -91,7 +91,7 @@ static void groups_form(const struct grid *grid, struct identity *map)
         if (grid->nodes[i].zone != 0) zones[i] = names[i];
     }
     map->replicas_count = (uint8_t)grid->replicas_count;
-    CHECK(layout_new_cluster(map, zones, 0, why) == 0);
+    CHECK(layout_new_cluster(map, zones, why) == 0);
 }
 
 /* All but the first node of a restored cluster join it, as those do that lost their disk. */
@@ -344,7 +344,7 @@ static void raise_done(struct client_txn *txn, int err, const struct outcome *ou
 bool grid_raised(struct grid *grid)
 {
     const struct identity *newest = grid_map(grid);
-    bool all = client_level(grid->client) == LEVEL_MAX;
+    bool all = client_map_level(grid->client) == LEVEL_MAX;
     for (unsigned i = 0; i < grid->nodes_count; i++) {
         struct node_view view = {0};
         if (grid->nodes[i].spare) continue;

@@ -11,7 +11,6 @@
 #include <stdlib.h>
 
 #include "jepsen/sim/load_impl.h"
-#include "log/base/level.h"
 
 enum {
     DEADLINE_MS = 1500,
@@ -153,7 +152,7 @@ static void attempt_send(struct attempt *a, struct load_client *client,
                       .checks_count = w->user[0] != '\0' ? 1 : 0,
                       .records = records,
                       .records_count = records_make(a, records, a->entries, &payloads)};
-    txn.packed = wants_packing(a) && client_level(client->client) >= LEVEL_PACKED;
+    txn.packed = wants_packing(a);
     a->op = (struct op){.f = OP_SEND,
                         .invoked_ns = load_now_ns(load),
                         .log = w->stream->log,

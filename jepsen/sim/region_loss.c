@@ -9,7 +9,6 @@
 
 #include "jepsen/sim/region.h"
 #include "jepsen/sim/splitmix.h"
-#include "log/base/level.h"
 
 enum {
     MS = 1000,
@@ -43,7 +42,6 @@ static bool resized(void *grid)
 
 void region_loss_prepare(struct grid *grid)
 {
-    if (grid->level < LEVEL_SCALE) return;
     regions_prefer(grid, 0);
     CHECK(world_run_until(grid->world, resized, grid, PREPARE_US));
 }

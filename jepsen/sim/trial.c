@@ -260,10 +260,11 @@ static void cluster_set_up(struct running *run, struct splitmix *chance)
 {
     const struct plan *plan = &run->plan;
     uint64_t seed = run->options->seed;
-    /* Every other cluster that version 0.1 could run begins at its level, and is upgraded. */
-    bool old = seed % 2 == 0 && !plan->groups && plan->parts_count <= LEGACY_PARTITIONS_MAX;
+    /* Every other cluster begins at a lower level, and is upgraded. At level 1, its upgrade is
+     * unfinished until then. */
+    static const unsigned LEVELS[] = {1, LEVEL_MAX, LEVEL_FLOOR, LEVEL_MAX};
     struct grid_options grid = {
-        .level = old ? LEVEL_FIRST : LEVEL_MAX,
+        .level = LEVELS[seed % ARRAY_COUNT(LEVELS)],
         .seed = seed,
         .nodes_count = plan->machines_count,
         .parts_count = plan->parts_count,

@@ -37,9 +37,7 @@ enum {
     REPLICAS_MAX = 7, /* Per partition. Larger raft groups gain nothing and cost every write. */
     /* While a partition moves, it has both its old and its new replicas. */
     REPLICAS_MOVING_MAX = 2 * REPLICAS_MAX,
-    /* The limits below LEVEL_SCALE, and those of clients from versions 0.1 and 0.2. */
-    LEGACY_PARTITIONS_MAX = 256,
-    LEGACY_NODES_MAX = 7,
+    LEGACY_NODES_MAX = 7, /* In a larger cluster, a node works closely with only some others. */
 
     WAL_FILE_BYTES = 64 * 1024 * 1024,     /* One write-ahead log file, allocated ahead. */
     WAL_SMALL_BYTES = 4 * 1024 * 1024,     /* One made of the last room on a full disk: the largest

@@ -45,10 +45,9 @@ static void key_derive(const struct data_key *key, struct file_key *out)
     data_key_derive(key, (struct slice){out->header + HEADER_SALT, KEY_SALT_BYTES}, out->derived);
 }
 
-void file_key_create(struct env *env, const struct data_keys *keys, const unsigned *level,
-                     struct file_key *out)
+void file_key_create(struct env *env, const struct data_keys *keys, struct file_key *out)
 {
-    *out = (struct file_key){.id = data_keys_writing(keys, level)};
+    *out = (struct file_key){.id = data_keys_writing(keys)};
     if (out->id == KEY_ID_PLAIN) return;
     const struct data_key *key = data_keys_find(keys, out->id);
     CHECK(key != NULL);

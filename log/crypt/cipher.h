@@ -35,8 +35,7 @@ struct key_header {
 };
 
 /* Derive a new file's key from a fresh salt and the current data key (see data_keys_writing). */
-void file_key_create(struct env *env, const struct data_keys *keys, const unsigned *level,
-                     struct file_key *out);
+void file_key_create(struct env *env, const struct data_keys *keys, struct file_key *out);
 /* Decode the key header at the start of `bytes`. Returns ERR_NOT_FOUND if there is none (as in a
  * plain file or a backup file), ERR_CORRUPT if it is damaged, and ERR_VERSION if it is too new. */
 MUST_CHECK int key_header_decode(struct slice bytes, struct key_header *out);

@@ -6,7 +6,6 @@
 #include <stdio.h>
 
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/sha.h"
 
 void data_key_derive(const struct data_key *key, struct slice context,
@@ -132,9 +131,9 @@ const struct data_key *data_keys_find(const struct data_keys *keys, key_id_t id)
     return NULL;
 }
 
-key_id_t data_keys_writing(const struct data_keys *keys, const unsigned *level)
+key_id_t data_keys_writing(const struct data_keys *keys)
 {
-    return keys != NULL && level_of(level) >= LEVEL_DATA_KEYS ? keys->current : KEY_ID_PLAIN;
+    return keys != NULL ? keys->current : KEY_ID_PLAIN;
 }
 
 int data_keys_missing(const struct data_keys *keys, key_id_t id, const char *path, char *why,

@@ -47,9 +47,8 @@ void data_keys_wipe(struct data_keys *keys);
 
 /* The key with this id, borrowed from the ring, or NULL. */
 const struct data_key *data_keys_find(const struct data_keys *keys, key_id_t id);
-/* The key for new files at this cluster level (see level_of). It is KEY_ID_PLAIN below
- * LEVEL_DATA_KEYS. */
-key_id_t data_keys_writing(const struct data_keys *keys, const unsigned *level);
+/* The key for new files, or KEY_ID_PLAIN if `keys` is NULL or has none. */
+key_id_t data_keys_writing(const struct data_keys *keys);
 /* Derive key material with HMAC-SHA-512. Each purpose must use a context of its own, and contexts
  * of exactly 32 bytes are reserved for the salts of files. */
 void data_key_derive(const struct data_key *key, struct slice context,

@@ -95,7 +95,7 @@ int backup_decode(struct slice bytes, struct backup *out)
     got.time_ms = (int64_t)read_u64(&r);
     got.parts_count = read_u16(&r);
     if (r.failed || got.parts_count == 0 || got.parts_count > PARTITIONS_MAX) return ERR_CORRUPT;
-    if (got.number == 0 || got.cluster == 0 || got.level < LEVEL_FIRST) return ERR_CORRUPT;
+    if (got.number == 0 || got.cluster == 0 || got.level == 0) return ERR_CORRUPT;
     if (got.level > LEVEL_MAX) return ERR_VERSION;
     got.parts = mem_zero(got.parts_count * sizeof(got.parts[0]));
     for (unsigned i = 0; i < got.parts_count && !r.failed; i++)

@@ -255,7 +255,7 @@ static void manifest_plan(struct store *store, struct manifest *plan)
     manifest_copy(plan, &store->folder.manifest);
     manifest_set_facts(plan, &store->checkpoints.frozen.facts);
     plan->run_next = store->folder.run_next;
-    plan->erased = erased_told(store);
+    plan->erased = store->erasing.known;
 }
 
 /* Freeze what grew, unless enough waits to be written already. ERR_BUSY: tables that fetches count

@@ -213,7 +213,7 @@ static int choose_mixed(const struct view *view, uint64_t room_bytes, struct cho
  * choose_similar. Damaged runs are skipped, because their repair uses the current key. */
 static int choose_stale(const struct store *store, uint64_t room_bytes, struct choice *choice)
 {
-    key_id_t wanted_id = data_keys_writing(store->keys, store->level);
+    key_id_t wanted_id = data_keys_writing(store->keys);
     uint64_t least = UINT64_MAX;
     for (unsigned i = 0; i < store->view->runs_count; i++) {
         const struct run *run = store->view->runs[i];
@@ -421,7 +421,7 @@ static void manifest_plan(const struct compaction *compaction, struct manifest *
     }
     plan->runs_count = count;
     plan->run_next = compaction->store->folder.run_next;
-    plan->erased = erased_told(compaction->store);
+    plan->erased = compaction->store->erasing.known;
 }
 
 /* The view's runs are those of the manifest, in the same order. */

@@ -105,7 +105,7 @@ bool erased_count_due(const struct store *store)
 {
     const struct erasing *erasing = &store->erasing;
     if (erasing->uncounted_index <= erasing->known.index) return false;
-    if (store->cold.bucket == NULL || level_of(store->level) < LEVEL_COLD) return false;
+    if (store->cold.bucket == NULL) return false;
     for (unsigned i = 0; i + 1 < store->view->runs_count; i++) {
         const struct run *run = store->view->runs[i];
         if (has_new_erasures(store, run) && run_facts(run)->erased_ms == INT64_MIN &&
@@ -168,7 +168,7 @@ void erased_open(struct store *store)
 void erased_upgrade(struct store *store)
 {
     struct erasing *erasing = &store->erasing;
-    if (erasing->known.exact || level_of(store->level) < LEVEL_RESCAN) return;
+    if (erasing->known.exact) return;
     /* The first entry cannot have erased anything that is in an older run. The time makes the
      * search due now, and gives it the usual half day before it counts as late. */
     if (erasing->known.index > 0 && !MUTANT(erased_mark_kept)) {
@@ -206,11 +206,6 @@ void erased_returns(struct store *store, const struct store_facts *facts)
     mark_lower(&store->erasing.known, facts);
     mark_lower(&store->erasing.searched_up_to,
                facts); /* Of a search under way: it does not see them. */
-}
-
-struct erased_mark erased_told(const struct store *store)
-{
-    return level_of(store->level) >= 2 ? store->erasing.known : store->folder.manifest.erased;
 }
 
 /* ---- the search ---- */

@@ -152,7 +152,7 @@ int folder_open(struct store *store, const struct store_config *config, const ch
 
 uint64_t folder_add(struct store *store, struct file_key *key)
 {
-    file_key_create(store->env, store->keys, store->level, key);
+    file_key_create(store->env, store->keys, key);
     key_ledger_add(&store->folder.ledger, store->folder.run_next, key->id);
     return store->folder.run_next++;
 }

@@ -326,7 +326,7 @@ static void manifest_plan(struct store_install *install, batch_t wal_from, struc
         if (!is_covered(store, i, install->from)) plan->runs[count++] = old->runs[i];
     plan->runs_count = count;
     plan->run_next = store->folder.run_next;
-    plan->erased = erased_told(store);
+    plan->erased = store->erasing.known;
 }
 
 void store_install_commit(struct store_install *install, batch_t wal_from,
@@ -434,7 +434,7 @@ void store_install_repair(struct store_install *install, void (*done)(void *arg,
     job->manifest.run_next = store->folder.run_next;
     job->writes = job->err == 0;
     if (job->writes) erased_returns(store, &install->manifest.facts);
-    job->manifest.erased = erased_told(store);
+    job->manifest.erased = store->erasing.known;
     if (job->writes) folder_write(store);
     job_start(store->env, &store->jobs, &repair_kind, &job->job);
 }

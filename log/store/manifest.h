@@ -20,7 +20,7 @@ struct manifest_run {
 struct erased_mark {
     index_t index;   /* 0: that is not known of any. */
     int64_t time_ms; /* Of the entry. */
-    bool exact;      /* From LEVEL_RESCAN on. Searches of earlier builds could miss payloads. */
+    bool exact;      /* Not set by 0.1 and 0.2, whose searches could miss payloads. */
 };
 
 struct manifest {
@@ -31,7 +31,7 @@ struct manifest {
     uint64_t run_next;         /* No run has this number or a higher one. */
     struct manifest_run *runs; /* Owned; newest first. */
     unsigned runs_count;
-    struct erased_mark erased; /* Written from level 2 on (log/base/level.h). */
+    struct erased_mark erased;
 };
 
 void manifest_set_facts(struct manifest *manifest, const struct store_facts *facts); /* Copied. */

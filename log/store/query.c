@@ -12,7 +12,6 @@
 #include <stdlib.h>
 
 #include "log/base/cost.h"
-#include "log/base/level.h"
 #include "log/store/cold/read.h"
 #include "log/store/feed.h"
 #include "log/store/query.h"
@@ -370,20 +369,6 @@ static bool query_sound(const struct store_query *query)
         if (check->key.len > KEY_BYTES_MAX) return false;
     }
     return true;
-}
-
-unsigned store_query_level(const struct store_query *query)
-{
-    if (query->kind >= STORE_FEED) return LEVEL_RECORD_FEEDS;
-    if (query->kind == STORE_ITEMS) return LEVEL_ITEMS;
-    if (query->latest_only || query->limit_rows != 0 || query->skip_listed != 0)
-        return LEVEL_FILTERS;
-    if (query->kind == STORE_PIECES) return LEVEL_COLD;
-    if (query->kind >= STORE_ABOUT) return LEVEL_LISTS;
-    if (query->kind == STORE_RECORDS && query->prefix.len != 0) return LEVEL_LISTS;
-    for (unsigned i = 0; i < query->checks_count; i++)
-        if (query->checks[i].kind == TXN_IF_DIFFERS) return LEVEL_DIFFERS;
-    return LEVEL_FIRST;
 }
 
 void store_query(struct store *store, struct store_query *query)

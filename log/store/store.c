@@ -192,7 +192,6 @@ int store_open(struct env *env, const struct store_config *config, struct store 
     store->env = env;
     store->folder.path = mem_string(slice_str(config->dir));
     store->budget = config->budget;
-    store->level = config->level;
     store->keys = config->keys;
     store->pace = config->pace != 0 ? config->pace : STORE_PACE;
     store->blocks = cache_join(config->budget);

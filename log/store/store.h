@@ -55,8 +55,6 @@ struct store_config {
     part_t part;
     uint64_t owner; /* Names the cluster; a manifest of another: ERR_FOREIGN. */
     struct store_budget *budget;
-    const unsigned
-        *level;    /* The cluster's, which may rise (log/base/level.h). Borrowed; may be NULL. */
     unsigned pace; /* Rows that one call of store_apply may read or write; 0: as many as
                       take some milliseconds. Tests take few. */
     struct cold_bucket *bucket; /* Borrowed. If it is NULL, reads of cold records fail. */
@@ -143,9 +141,9 @@ uint64_t store_work(const struct store *store);
 enum store_query_kind {
     STORE_HEAD = 1,   /* The head alone. */
     STORE_RECORDS,    /* Records from `from` on, or backwards; only those with
-                         seq <= `to` when to is not 0. prefix: kinds to leave out, u16 each, from
-                         LEVEL_LISTS on: these count for limit_count, and number is the seq to go on
-                         from, 0 before the first. */
+                         seq <= `to` when to is not 0. prefix: kinds to leave out, u16 each; these
+                         count for limit_count, and number is the seq to go on    from, 0 before the
+                         first. */
     STORE_RECORDS_AT, /* Records from the first whose time is at least `from` (ms) on. */
     STORE_ATTRIBUTES, /* Attributes whose key begins with prefix, after `after`, in byte order. */
     STORE_CURSORS,    /* Cursors, likewise. */
@@ -157,7 +155,6 @@ enum store_query_kind {
                          stream that is absent may know producers whose transactions were
                          rejected: number is set beside ERR_NO_STREAM too. */
 
-    /* From LEVEL_LISTS on. */
     STORE_ABOUT,  /* What refers to the records `picks`, as ref_encode gives it, in order of (ref,
                      seq): the list of a record, then what depends on it, of any kind and without
                      content. after: u64 ref, u64 seq of the last one had; seq 0 when it was a list.
@@ -166,16 +163,14 @@ enum store_query_kind {
                      1; or backwards from it, 0: from the last. number: how many it has. */
     STORE_PICKED, /* The records `picks`; those that are not there (any more) are left out. */
 
-    /* From LEVEL_COLD on. */
     STORE_PIECES, /* The pieces from the one with record `from` on (0: all), as cold_piece_encode
                      gives them, with their keys. If `to` is 1, only those that are due. number:
                      head.cold. It never needs the bucket. */
 
-    /* From LEVEL_ITEMS on. */
     STORE_ITEMS, /* The attributes and cursors that `picks` names, if they exist. Here picks is a
                     list of slices, each in the form of STORE_CHANGES' `after`. */
 
-    /* From LEVEL_RECORD_FEEDS on. log/store/feed.h describes these. */
+    /* log/store/feed.h describes these. */
     STORE_FEED,       /* The new records of all streams whose names start with `prefix`. */
     STORE_FEED_TIMES, /* The same without payloads. */
     STORE_QUERY_KINDS_END
@@ -216,7 +211,7 @@ struct store_query {
      * no check, ever needs the bucket. */
     bool hot_only;
 
-    /* Optional filters, from LEVEL_FILTERS on. */
+    /* Optional filters. */
     /* STORE_ABOUT: return only the latest dependent of each kind up to seq `to` (0: any). It stops
      * as at a limit after QUERY_ABOUT_SCAN_MAX rows, or at a record with more than 16 kinds. */
     bool latest_only;
@@ -242,8 +237,6 @@ struct store_query {
 void store_query(struct store *store, struct store_query *query);
 /* Before a shutdown: queries that wait for the bucket, now or later, fail with ERR_COLD at once. */
 void store_stop_cold_reads(struct store *store);
-/* The lowest level at which all nodes understand it (log/base/level.h). */
-unsigned store_query_level(const struct store_query *query);
 
 /* Which of these streams changed after entry `since`: hits are appended to out as {varint place,
  * head}, with the original time (log/stream/times.h). done as above. At most 4096 streams. */

@@ -6,7 +6,6 @@
 #ifndef LOG_STORE_STORE_IMPL_H_
 #define LOG_STORE_STORE_IMPL_H_
 
-#include "log/base/level.h"
 #include "log/base/sha.h"
 #include "log/crypt/key_ledger.h"
 #include "log/env/job.h"
@@ -108,7 +107,7 @@ struct merging {
 
 /* erased.c: from which entry on erased payloads may still lie in runs. */
 struct erasing {
-    struct erased_mark known;          /* The manifest has it from level 2 on. */
+    struct erased_mark known;
     struct erased_mark searched_up_to; /* Holds once all holders are written again. */
     uint64_t searched_ms;              /* When that was done last, */
     bool searched;                     /* if it was since the start. */
@@ -122,7 +121,6 @@ struct erasing {
 struct store {
     struct env *env;
     struct store_budget *budget;
-    const unsigned *level;        /* Read on the loop: level_of. */
     const struct data_keys *keys; /* Read on the loop. */
     unsigned pace;                /* What one call may do: of store_work. */
     struct cache *blocks;
@@ -237,7 +235,7 @@ uint64_t erased_age_ms(const struct store *store); /* As in struct store_stats. 
 bool erased_due(const struct store *store);        /* It is time to search. */
 bool erased_urgent(const struct store *store);     /* It has been due for hours. */
 void erased_open(struct store *store);             /* The manifest was read. */
-/* Once the cluster has reached LEVEL_RESCAN, schedule one search of all erasures ever made. */
+/* If the manifest's mark is not exact, schedule one search of all erasures ever made. */
 void erased_upgrade(struct store *store);
 /* A search begins: what it finds will be all up to there. */
 void erased_searches(struct store *store, struct erased_mark up_to);
@@ -255,8 +253,6 @@ bool erased_count_end(struct store *store, const struct erased_search *search);
 /* Rows come from a node that had applied as far as facts: they may bring back payloads of what was
  * erased later. */
 void erased_returns(struct store *store, const struct store_facts *facts);
-/* What a manifest that is written now says. */
-struct erased_mark erased_told(const struct store *store);
 /* The time of a run's last entry when that of the next newer run is `newer_ms`. */
 int64_t run_time_ms(const struct run *run, int64_t newer_ms);
 /* Search the runs of view, borrowed, for payloads of records that were erased after entry `since`.

@@ -19,9 +19,9 @@ enum {
 struct entry {
     struct buf txns; /* Private: room for the count, then slices, one after the other. */
     unsigned count;  /* Transactions in it. */
-    bool seeded;     /* From LEVEL_SALTS on; the caller sets both before entry_close. */
+    bool seeded;     /* From version 2 on; the caller sets both before entry_close. */
     uint8_t seed[SALT_BYTES];
-    bool indexes_trims; /* Version 3, from LEVEL_RECORD_FEEDS on: trims set stream_head.trimmed. */
+    bool indexes_trims; /* Version 3: trims set stream_head.trimmed. */
 };
 
 /* True when the encoded transaction still fits; otherwise close this entry first. */

@@ -162,7 +162,7 @@ struct producer_outcome {
 struct producer_row {
     uint64_t last_n;
     unsigned count;
-    bool hashed; /* As written below LEVEL_SALTS: the outcomes have their content's hash. */
+    bool hashed; /* From an entry of version 1: the outcomes have their content's hash. */
     struct producer_outcome outcomes[PRODUCER_OUTCOMES_MAX];
 };
 bool producer_row_get(struct slice value, struct producer_row *out);

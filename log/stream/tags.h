@@ -1,18 +1,16 @@
 /* log/stream/tags.h -- the tags of a record, as they are stored with it (record_view.tags).
  *
- * Every tag is indexed, but a record keeps only its first RECORD_TAGS_MAX tags by name. From
- * LEVEL_HASHED_TAGS on it may have more, of which it keeps sorted hashes. A reader can test for
+ * Every tag is indexed, but a record keeps only its first RECORD_TAGS_MAX tags by name. It
+ * may have more, of which it keeps sorted hashes. A reader can test for
  * such a tag in logarithmic time, but cannot list it. The hashes share PAYLOAD_BYTES_MAX with the
  * payload, so they do not raise the maximum size of a record.
  * Thread: any; no state. Format: log/FORMAT.md, "Transaction". Tests: apply_test, txn_test. */
 #ifndef LOG_STREAM_TAGS_H_
 #define LOG_STREAM_TAGS_H_
 
-#include "log/base/level.h"
 #include "log/stream/record.h"
 
 enum {
-    LEVEL_HASHED_TAGS = LEVEL_SEEN_RANGES,
     /* With the most tags, a test for an absent tag succeeds once in 25 billion times. */
     TAG_HASH_BYTES = 6,
     NAMED_TAGS_BYTES_MAX = 1 + RECORD_TAGS_MAX * (TAG_BYTES_MAX + 1),

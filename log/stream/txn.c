@@ -9,7 +9,6 @@
 
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "log/stream/piece.h"
 #include "log/stream/tags.h"
@@ -534,31 +533,11 @@ bool txn_peek_cold(struct slice bytes)
 
 bool txn_peek_packed(struct slice bytes)
 {
-    if (txn_peek_level(bytes) < LEVEL_PACKED) return false;
+    if (bytes.len == 0 || (*(const uint8_t *)bytes.data & TXN_BOUNDS) == 0) return false;
     struct txn txn;
     uint64_t options;
     (void)numbers_peek(bytes, &txn, &options);
     return txn.packed;
-}
-
-unsigned txn_peek_level(struct slice bytes)
-{
-    uint8_t flags = bytes.len > 0 ? *(const uint8_t *)bytes.data : 0;
-    if (flags & TXN_BOUNDS) {
-        struct txn txn;
-        uint64_t options;
-        (void)numbers_peek(bytes, &txn, &options);
-        if (options & OPTION_HASHED_TAGS) return LEVEL_HASHED_TAGS;
-        if (options & OPTION_IF_CURRENT) return LEVEL_SEEN_RANGES;
-        if (txn.packed) return LEVEL_PACKED;
-        return is_extended(&txn) ? LEVEL_KEY_EXPIRY : LEVEL_DEPENDENTS;
-    }
-    if (flags & TXN_MOVES) return LEVEL_COLD;
-    if (flags & TXN_FORGETS) return LEVEL_FORGET;
-    if (flags & TXN_LISTS) return LEVEL_LISTS;
-    if (flags & TXN_DIFFERS) return LEVEL_DIFFERS;
-    if (flags & TXN_TRIMS) return LEVEL_TRIM;
-    return flags & TXN_KEEPS ? LEVEL_STAMPS : LEVEL_FIRST;
 }
 
 uint64_t txn_content_hash(const struct txn *txn)

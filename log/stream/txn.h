@@ -24,8 +24,8 @@ struct stream_head {
     uint64_t version; /* Raised by every transaction that changes anything; 0: no such stream. */
     uint8_t chain[32];
     index_t index;      /* The entry that changed it last. */
-    int64_t time_ms;    /* Of the last record, or of the first change; below LEVEL_SALTS of the last
-                           change. */
+    int64_t time_ms;    /* Of the last record, or of the first change; with entries of version 1, of
+                           the last    change. */
     uint64_t forgotten; /* Attributes up to this version are gone. Within a store alone. */
 
     /* Cold history (log/stream/piece.h). These are not part of stream_head_encode either. */
@@ -33,7 +33,7 @@ struct stream_head {
     index_t cold_due; /* The last entry that recalled records or left a piece due; or 0. */
     bool cold_ever;   /* It has had a piece at some time. */
 
-    /* From level 11 on, and not part of stream_head_encode. */
+    /* Not part of stream_head_encode. */
     index_t trimmed;             /* The entry that wrote record first - 1, or 0 if unknown. */
     index_t producers_forgotten; /* Producers that were last used up to this entry are gone. */
 };
@@ -46,8 +46,7 @@ enum txn_check_kind {
     TXN_IF_STREAM_ABSENT, /* The stream does not exist yet. */
     TXN_IF_LAST,          /* The stream's last seq is `number`. */
     TXN_IF_NOT_ERASED,    /* Record `number` exists and was not erased. */
-    TXN_IF_DIFFERS,       /* Attribute key is there, with another value (likewise). From
-                             LEVEL_DIFFERS on. */
+    TXN_IF_DIFFERS,       /* Attribute key is there, with another value (likewise). */
     TXN_IF_KINDS_END
 };
 /* Whether checks of this kind have a key. */
@@ -65,7 +64,7 @@ struct txn_check {
 enum { TXN_SET_DROP = 1, TXN_SET_STAMP = 2, TXN_SET_KEEP = 4, TXN_STAMP_BYTES = 16 };
 /* TXN_SET_DROP deletes the attribute. TXN_SET_STAMP stores 16 bytes in front of the value, u64 seq
  * and u64 ordinal of the stream as this transaction leaves it: a member's joining point.
- * TXN_SET_KEEP leaves the stamp as it is, if there is one. From LEVEL_STAMPS on. */
+ * TXN_SET_KEEP leaves the stamp as it is, if there is one. */
 struct txn_set {
     struct slice key;
     struct slice value;
@@ -75,7 +74,7 @@ struct txn_set {
 enum {
     TXN_ADVANCE_WRITTEN = 1,
     /* Only with TXN_ADVANCE_WRITTEN: leave the advance out if the cursor's ordinal is below the
-     * stream's before this transaction. From LEVEL_SEEN_RANGES on. */
+     * stream's before this transaction. */
     TXN_ADVANCE_IF_CURRENT = 2,
 };
 /* Raise cursor `key` to (seq, ordinal), or with TXN_ADVANCE_WRITTEN to the last record and ordinal
@@ -96,8 +95,7 @@ enum {
     RECORD_ERASED = 4,    /* Set by the state machine alone, */
     RECORD_SALTED = 8,    /* and so is this: see record_row_digest. */
     RECORD_LISTED = 16,   /* It gets the next place in the list of the record that ref names: any
-                             number of them, counted, and read in pages. Not with RECORD_DEPENDENT.
-                             From LEVEL_LISTS on. */
+                             number of them, counted, and read in pages. Not with RECORD_DEPENDENT. */
     RECORD_COLD = 32,     /* Never stored: a placeholder in the answer to a hot_only query. */
     RECORD_PACKED = 64,   /* Set by the state machine: the transaction was `packed`. */
 };
@@ -107,7 +105,7 @@ struct txn_record {
     seq_t ref; /* 0, or an earlier seq of this stream. */
     struct slice payload;
     const struct slice *tags;
-    unsigned tags_count; /* At most RECORD_TAGS_MAX, or more from level 14 (tags.h). */
+    unsigned tags_count; /* At most tags_count_max (tags.h). */
 };
 
 /* The attribute that tells what stood before the first record once some were trimmed: its seq and
@@ -115,7 +113,7 @@ struct txn_record {
  * machine; no one else should. */
 #define TXN_TRIMMED "keep_before"
 
-/* A transaction that moves records, from LEVEL_COLD on. It has no producer and no other parts, and
+/* A transaction that moves records. It has no producer and no other parts, and
  * changes neither the stream's version nor the index and time in its head. It is ERR_REJECTED if it
  * no longer fits the stream's state. Only a partition's leader may create one. */
 enum txn_cold_kind {
@@ -141,14 +139,14 @@ struct txn {
     uint64_t n;            /* From 1 when there is a producer. */
     uint8_t flags;
     /* If this is not 0, it replaces ERASE_DEPENDENTS_MAX: a dependent record is rejected if its
-     * target has this many of the same kind, or DEPENDENTS_MAX in all. From LEVEL_DEPENDENTS on. */
+     * target has this many of the same kind, or DEPENDENTS_MAX in all. */
     uint32_t dependents_max;
     seq_t trim; /* Retention: records below it go, once the rest is done; 0: none do. Above last + 1
-                   it counts as that, and the first record never moves back. From LEVEL_TRIM on. */
+                   it counts as that, and the first record never moves back. */
     /* Attributes that were last set or dropped at this version or before are gone, once the rest is
      * done; 0: none are. Keys and values leave the disks as erased payloads do. What shall stay is
      * set anew before: subscribers are told nothing, and those from before that version get
-     * ERR_RESET. Above the stream's version before it counts as that. From LEVEL_FORGET on. */
+     * ERR_RESET. Above the stream's version before it counts as that. */
     uint64_t forget;
     enum txn_cold_kind cold_kind;
     struct slice cold;
@@ -160,13 +158,13 @@ struct txn {
     unsigned checks_count, sets_count, advances_count, erases_count, records_count;
     void *memory; /* Private to txn_decode. */
 
-    /* From LEVEL_KEY_EXPIRY on. log/FORMAT.md has the rules. */
+    /* log/FORMAT.md has the rules for these. */
     index_t forget_producers; /* Forget the producers that were last used up to this entry. */
     bool keep_digest;         /* Recognize a reused number even after its records are trimmed. */
     const struct txn_key *keys;
     unsigned keys_count;
 
-    /* From LEVEL_PACKED on: store the records in shared rows, which is several times cheaper. They
+    /* Store the records in shared rows, which is several times cheaper. They
      * get an XXH3 checksum instead of a salt and a SHA-256 chain hash. They can be trimmed but not
      * erased, and have no ref or tags. */
     bool packed;
@@ -199,11 +197,8 @@ bool txn_peek_cold(struct slice bytes);
 /* Whether bytes, a transaction, is `packed`. */
 bool txn_peek_packed(struct slice bytes);
 
-/* The lowest level at which bytes, a transaction, may be proposed (log/base/level.h). */
-unsigned txn_peek_level(struct slice bytes);
-
 /* XXH3-64 over kind, ref and payload of the records: what "the same content" means in producers'
- * rows from below LEVEL_SALTS. */
+ * rows from entries of version 1. */
 uint64_t txn_content_hash(const struct txn *txn);
 
 /* What became of a transaction. */

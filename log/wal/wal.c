@@ -96,8 +96,7 @@ struct wal {
     struct wal_handlers handlers;
     char *dir; /* Owned. */
     uint64_t owner, salt;
-    const struct data_keys *keys; /* Borrowed, like the level. */
-    const unsigned *level;
+    const struct data_keys *keys; /* Borrowed. */
     struct wal_state state;
 
     struct wal_queue queue;
@@ -287,7 +286,7 @@ static void file_switch(struct wal *wal, batch_t first)
         .parts_count = wal->state.parts_count,
     };
     struct file_key key;
-    file_key_create(wal->env, wal->keys, wal->level, &key);
+    file_key_create(wal->env, wal->keys, &key);
     wal_head_set_key(&head, &key);
     cipher_destroy(wal->writing.cipher);
     wal->writing.cipher = cipher_create(&key);
@@ -387,7 +386,7 @@ static void batch_note(struct wal *wal, const struct wal_batch *batch)
 /* Whether the last file uses a key other than the current one. */
 static bool key_is_stale(struct wal *wal)
 {
-    return wal_state_last_file(&wal->state)->key_id != data_keys_writing(wal->keys, wal->level);
+    return wal_state_last_file(&wal->state)->key_id != data_keys_writing(wal->keys);
 }
 
 /* Is there room for a batch? Begins the next file when it takes that. */
@@ -577,7 +576,7 @@ bool wal_turn(struct wal *wal)
 
 bool wal_rekey(struct wal *wal)
 {
-    key_id_t id = data_keys_writing(wal->keys, wal->level);
+    key_id_t id = data_keys_writing(wal->keys);
     if (key_is_stale(wal) && !wal->turns) (void)wal_turn(wal);
     if (key_is_stale(wal)) return false;
     for (size_t i = 0; i < wal->state.files_count; i++)
@@ -626,7 +625,6 @@ static struct wal *wal_create(struct env *env, const struct wal_config *config,
     wal->dir = mem_string(slice_str(config->dir));
     wal->owner = config->owner;
     wal->keys = config->keys;
-    wal->level = config->level;
     wal->salt = found->salt;
     wal->state = *state;
     wal->durable = found->last;

@@ -46,10 +46,9 @@ struct wal_config {
     uint64_t owner;       /* Names cluster and incarnation; a file of another owner: ERR_FOREIGN. */
     unsigned parts_count; /* 1 .. PARTITIONS_MAX. */
     uint64_t file_bytes;  /* WAL_FILE_BYTES in the product; tests take less. At least 64 KiB. */
-    /* Both are borrowed and may be NULL. The caller may raise the level and change the ring on the
-     * loop, provided that it keeps every key that wal_key_usage counts. */
+    /* Borrowed; may be NULL. The caller may change the ring on the loop, provided
+     * that it keeps every key that wal_key_usage counts. */
     const struct data_keys *keys;
-    const unsigned *level;
 };
 
 struct wal_handlers {

@@ -489,7 +489,7 @@ static int recovered_make(struct recovery *rec)
         .parts_count = rec->config->parts_count,
     };
     struct file_key key;
-    file_key_create(rec->env, rec->config->keys, rec->config->level, &key);
+    file_key_create(rec->env, rec->config->keys, &key);
     wal_head_set_key(&head, &key);
     wal_head_encode(&head, rec->state->seats, &bytes);
     int err = head.copied ? copy_batch(rec, head.number, &key, &bytes) : 0;

@@ -25,10 +25,7 @@ void client_txn(struct client *client, struct client_txn *req)
     struct call *call = call_take(client, CALL_TXN, WIRE_TXN, req);
     req->impl = call;
     wire_txn_begin(0, &call->body);
-    size_t start = call->body.len;
     int err = txn_encode(txn, &call->body);
-    struct slice bytes = {call->body.data + start, call->body.len - start};
-    if (err == 0) call->level = txn_peek_level(bytes);
     if (!call_admit(call, err, 0, req->deadline_ms)) return;
     if (call->payer != NULL)
         meter_charge(client, call->payer,
@@ -54,7 +51,6 @@ void client_query(struct client *client, struct client_query *req)
     if (rows_bytes > WIRE_ROWS_BYTES_MAX) rows_bytes = WIRE_ROWS_BYTES_MAX;
     if (query->kind == STORE_HEAD) rows_bytes = 0;
     int err = wire_query_encode(&m, &call->body);
-    if (err == 0) call->level = store_query_level(query);
     if (!call_admit(call, err, rows_bytes, req->deadline_ms)) return;
     call->flow.bulk = bulk_is(query->stream);
     share_submit(call, route_of(client, query->stream));
@@ -225,7 +221,12 @@ uint64_t client_cluster(const struct client *client)
 
 unsigned client_level(const struct client *client)
 {
-    return client->map.level != 0 ? client->map.level : LEVEL_TOLD - 1;
+    return level_is_unfinished(client->map.level) ? LEVEL_FLOOR : client->map.level;
+}
+
+unsigned client_map_level(const struct client *client)
+{
+    return client->map.level;
 }
 
 unsigned client_leaders_known(const struct client *client)

@@ -10,7 +10,7 @@
  * Owns:   its connections, requests' copies. Request structs are the caller's until done.
  * Thread: the env's loop. done runs once, on a later turn, also when the client is destroyed
  *         (ERR_CANCELED).
- * Errors: ERR_LEVEL: nodes of earlier builds would not understand it (client_level tells).
+ * Errors: ERR_LEVEL: the cluster level is too low for the request (see client_level).
  *         After deadline_ms ERR_NO_LEADER (nothing was done), ERR_UNKNOWN (may be done) or
  *         ERR_TIMEOUT (reads); ERR_BUSY when the leader said so until the deadline, or a
  *         transaction waited that long behind others; ERR_CORRUPT when a replica's disk is damaged,
@@ -45,8 +45,11 @@ void client_when_ready(struct client *client, uint32_t deadline_ms,
  * what clients know of another epoch is void. 0 before the map is known. */
 uint64_t client_epoch(const struct client *client);
 unsigned client_partitions(const struct client *client); /* 0 before the map is known. */
-/* What may be asked for (log/base/level.h): the cluster's level, as last heard; 2 before that. */
+/* The level whose formats may be used (log/base/level.h). It is at least LEVEL_FLOOR. */
 unsigned client_level(const struct client *client);
+/* The level in the cluster map, which is lower during an unfinished upgrade. It is 0 until the map
+ * is known. */
+unsigned client_map_level(const struct client *client);
 /* Which cluster it is: drawn when it was made. 0 before the map is known. */
 uint64_t client_cluster(const struct client *client);
 part_t client_partition_of(const struct client *client, struct slice stream);
@@ -270,8 +273,8 @@ struct client_point {
 void client_point(struct client *client, struct client_point *req); /* The map is known. */
 
 /* The rows of a partition that changed after entry `from`, as one run, from a node's disk: opened
- * once, then read from the first byte to the last, and once more to give them back. From
- * level 9 on, copies of an opened request may read up to 32 chunks of 256 KiB at once. */
+ * once, then read from the first byte to the last, and once more to give them back.
+ * Copies of an opened request may read up to 32 chunks of 256 KiB at once. */
 struct client_rows {
     unsigned node; /* Place in the config's list. It has a replica; a follower is busy less. */
     part_t part;

@@ -8,7 +8,6 @@
  *
  * Answers to an earlier send of a call are dropped by their id (call_of): the send under way has
  * its own, and a number that was used gives its first outcome again. */
-#include "log/base/level.h"
 #include "raft/client/client_impl.h"
 
 enum {
@@ -92,9 +91,6 @@ void answer_txn(struct call *call, const struct wire_txn_done *m)
     const struct outcome *outcome = &m->outcome;
     if (turned_away(end->err)) {
         call_turned_away(call, end);
-    } else if (end->err == ERR_LEVEL && client_level(call->client) >= LEVEL_TOLD) {
-        /* The map allows this transaction, so the leader has yet to learn of the upgrade. */
-        call_turned_away(call, &(struct wire_end){.err = ERR_BUSY});
     } else if (doubtful(end->err)) {
         answer_doubtful(call, end);
     } else if (end->err != 0 && call->answers.maybe) {

@@ -176,17 +176,10 @@ void call_end_later(struct call *call, int err, uint32_t after_ms)
     client_end_soon(call->client);
 }
 
-/* A node closes the connection if it gets a request that it does not understand. */
-bool call_exceeds_level(const struct call *call)
-{
-    return call->client->mapped && call->level > client_level(call->client);
-}
-
 bool call_admit(struct call *call, int err, size_t answer_bytes, uint32_t deadline_ms)
 {
     const struct client *client = call->client;
     call->cost = waiting_cost(call) + answer_bytes;
-    if (err == 0 && call_exceeds_level(call)) err = ERR_LEVEL;
     if (client->closing) err = ERR_CANCELED;
     if (err == 0 && client->calls.waiting_bytes + waiting_cost(call) > CLIENT_QUEUE_BYTES_MAX)
         err = ERR_BUSY;

@@ -11,7 +11,6 @@
 
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "raft/client/client_impl.h"
 
 enum {
@@ -55,10 +54,8 @@ static void ask_send(struct cut_ask *ask, enum cut_round round, uint32_t deadlin
     }
     cut_message_encode(m, &text);
     /* Without a node, the request fails on a later turn. */
-    struct client_node *node =
-        client_level(client) >= LEVEL_CUT ? client_node_by_number(client, ask->node) : NULL;
-    if (node == NULL && attempt->err == 0)
-        attempt->err = client_level(client) >= LEVEL_CUT ? ERR_NO_LEADER : ERR_LEVEL;
+    struct client_node *node = client_node_by_number(client, ask->node);
+    if (node == NULL && attempt->err == 0) attempt->err = ERR_NO_LEADER;
     attempt->pending_count++;
     client_ask(client, WIRE_CUT, node, buf_bytes(&text), deadline_ms, ask, &impl);
     buf_free(&text);

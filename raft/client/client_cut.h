@@ -18,7 +18,7 @@ struct cut_part {
 struct client_cut {
     struct cut_part *parts; /* One for each partition of the cluster. */
     int64_t time_ms;        /* Output: the cut has every write that was acknowledged before this. */
-    /* After ERR_LEVEL or ERR_ROLE, another attempt is pointless. */
+    /* After ERR_ROLE, another attempt is pointless. */
     void (*done)(struct client_cut *req, int err);
 };
 

@@ -33,7 +33,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/env/timer_grid.h"
 #include "raft/client/assignment.h"
@@ -420,8 +419,7 @@ static bool beat_due(const struct client_feed *feed)
  * must agree on this. */
 static bool is_work(const struct client_feed *feed, const struct stream_head *head)
 {
-    return head->last > 0 && (head->time_ms >= feed->stored_time_ms ||
-                              client_level(feed->client) < LEVEL_QUIET_FEEDS);
+    return head->last > 0 && head->time_ms >= feed->stored_time_ms;
 }
 
 static void note_work(struct client_feed *feed)

@@ -1,9 +1,10 @@
-/* raft/client/client_hold.c -- holds back a client's requests until a restore has finished; see
- * restored.h.
+/* raft/client/client_hold.c -- holds back a client's requests until a restore or an upgrade of old
+ * data has finished; see restored.h.
  *
  * During the hold, route_node returns NULL, so all requests and subscriptions wait as if there were
  * no leader. The only exception is a query for the RESTORE_DONE attribute, which the client sends
  * every POLL_MS. */
+#include "log/base/level.h"
 #include "raft/client/client_impl.h"
 #include "raft/client/restored.h"
 
@@ -37,6 +38,14 @@ static void hold_answered(struct client_query *query, int err)
 static void hold_poll(struct env_timer *timer)
 {
     struct client *client = CONTAINER_OF(timer, struct client, hold.timer);
+    if (client_upgrade_pending(client)) {
+        env_timer_start(client->env, timer, POLL_MS);
+        return;
+    }
+    if (client_epoch(client) == 1) {
+        hold_end(client);
+        return;
+    }
     uint8_t cluster[8];
     put_u64(cluster, client_cluster(client));
     const struct txn_check done = {
@@ -61,9 +70,15 @@ bool client_restore_pending(const struct client *client)
     return client->hold.pending;
 }
 
+bool client_upgrade_pending(const struct client *client)
+{
+    return client->mapped && level_is_unfinished(client->map.level);
+}
+
 void hold_mapped(struct client *client)
 {
-    client->hold.on = client->hold.wanted && client_epoch(client) != 1;
+    client->hold.on =
+        client->hold.wanted && (client_epoch(client) != 1 || client_upgrade_pending(client));
     env_timer_init(&client->hold.timer, hold_poll);
     if (client->hold.on && !client->closing) env_timer_start(client->env, &client->hold.timer, 0);
 }

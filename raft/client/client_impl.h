@@ -136,7 +136,6 @@ struct call {
     enum call_kind kind;
     enum call_state state;
     uint8_t frame;       /* WIRE_TXN ... */
-    unsigned level;      /* The cluster level that it needs. */
     void *owner;         /* The caller's struct client_txn, client_query ... */
     struct buf body;     /* Of the frame; its id is set anew for each send. */
     uint64_t id;         /* Of the last send. */
@@ -163,9 +162,6 @@ struct call *call_take(struct client *client, enum call_kind kind, enum wire_kin
                        void *owner);
 /* Set its cost and deadline. False: err, or a bound of this client, ends it. */
 MUST_CHECK bool call_admit(struct call *call, int err, size_t answer_bytes, uint32_t deadline_ms);
-/* Whether the cluster's level is known to be too low. A call that is submitted before the map
- * arrives waits for it, and is checked then. */
-bool call_exceeds_level(const struct call *call);
 /* CALL_ASK: sent once the node is UP. */
 void call_ask(struct call *call, struct client_node *node);
 void call_send(struct call *call, struct client_node *node); /* The node is UP. */

@@ -12,7 +12,6 @@
  *    close the relay when its pending requests are answered.
  *
  * Requests for a specific node, such as a status request, always use the direct connection. */
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "raft/client/client_impl.h"
 
@@ -155,7 +154,7 @@ void relays_init(struct client *client)
 
 void relays_mapped(struct client *client)
 {
-    if (client->closing || client_level(client) < LEVEL_RELAY || MUTANT(relay_off)) return;
+    if (client->closing || MUTANT(relay_off)) return;
     if (!env_timer_started(&client->relays.tick))
         env_timer_start(client->env, &client->relays.tick, RELAY_TICK_MS);
 }

@@ -14,7 +14,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "raft/client/client_impl.h"
 #include "raft/client/layout.h"
@@ -166,12 +165,11 @@ static void node_admit(struct replacing *r, const json_t *said)
         end(r, ERR_BUSY, "the new logd is still starting; if this persists, check its log");
         return;
     }
-    if (r->map.level > LEVEL_FIRST &&
-        json_integer_value(json_object_get(said, "level_max")) < (json_int_t)r->map.level) {
+    if (json_integer_value(json_object_get(said, "level_max")) < identity_level_needed(&r->map)) {
         snprintf(r->why, sizeof(r->why),
                  "the new logd is too old: it does not support the current cluster level (%u): "
                  "install a newer version",
-                 r->map.level);
+                 identity_level_needed(&r->map));
         end(r, ERR_VERSION, r->why);
         return;
     }

@@ -143,10 +143,7 @@ static void unrouted_route(struct client *client)
     while (client->routes.unrouted.first != NULL) {
         struct call *call = client->routes.unrouted.first;
         call->route = route_of(client, call_stream(call));
-        if (call_exceeds_level(call))
-            call_end_later(call, ERR_LEVEL, 0);
-        else
-            call_wait(call, &route_queue_of(call)->calls);
+        call_wait(call, &route_queue_of(call)->calls);
     }
 }
 

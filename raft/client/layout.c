@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "log/base/level.h"
 #include "raft/client/node_groups.h"
 #include "raft/client/regions.h"
 
@@ -161,29 +160,7 @@ void layout_write(struct identity *map, const struct spread *spread, const struc
 
 /* ---- a new cluster ---- */
 
-static int level_check(const struct identity *map, bool needs_rows, char why[STATUS_POLL_WHY_BYTES])
-{
-    unsigned level = needs_rows ? LEVEL_PLACE : LEVEL_FIRST;
-    if (identity_exceeds_legacy_limits(map)) level = LEVEL_SCALE;
-    if (map->level >= level) return 0;
-    return refuse(why, ERR_LEVEL,
-                  "this cluster needs level %u, but some of its nodes support only level %u: "
-                  "install a newer version on them",
-                  level, map->level);
-}
-
-/* Node `holder` starts with all the data, and must keep it until the planned replicas have copied
- * it. So add this node to every partition that does not list it, as a replica marked as leaving. */
-static void holder_add(struct identity *map, uint8_t holder)
-{
-    for (unsigned p = 0; p < map->parts_count; p++) {
-        struct replicas *row = &map->placement.parts[p];
-        if (replicas_find(row, holder) != NULL) continue;
-        row->at[row->count++] = (struct placed){.node = holder, .leaving = true};
-    }
-}
-
-int layout_new_cluster(struct identity *map, const char *const zones[], uint8_t holder,
+int layout_new_cluster(struct identity *map, const char *const zones[],
                        char why[STATUS_POLL_WHY_BYTES])
 {
     struct {
@@ -193,15 +170,14 @@ int layout_new_cluster(struct identity *map, const char *const zones[], uint8_t 
     bool differs;
     layout_read(map, zones, &plan->spread);
     bool needs_rows = plan->spread.replicas_count < map->nodes_count || map->lead_zones_count > 0;
-    int err = level_check(map, needs_rows, why);
-    if (err == 0 && map->replicas_count > map->nodes_count)
+    int err = 0;
+    if (map->replicas_count > map->nodes_count)
         err = refuse(why, ERR_INVAL, "%u replicas need that many nodes, but there are only %u",
                      map->replicas_count, map->nodes_count);
     if (err == 0 && needs_rows) {
         memset(&map->placement, 0, sizeof(map->placement));
         err = layout_plan(map, &plan->spread, 0, &plan->rows, &differs, why);
         if (err == 0) layout_write(map, &plan->spread, &plan->rows);
-        if (err == 0 && holder != 0) holder_add(map, holder);
     }
     free(plan);
     return err;

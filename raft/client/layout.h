@@ -32,10 +32,9 @@ MUST_CHECK int layout_plan(const struct identity *map, struct spread *spread, ui
 void layout_write(struct identity *map, const struct spread *spread, const struct placement *rows);
 
 /* Add the node groups and the replica placement to a new cluster's map. The map is left unchanged
- * if every node holds every partition and no zone is preferred for leaders. `holder` is the number
- * of the node that starts with all the data, as after a restore, or 0 if there is none. Returns
- * ERR_INVAL if no plan is possible, and ERR_LEVEL if the map's cluster level is too low. */
-MUST_CHECK int layout_new_cluster(struct identity *map, const char *const zones[], uint8_t holder,
+ * if every node holds every partition and no zone is preferred for leaders. Returns
+ * ERR_INVAL if no plan is possible. */
+MUST_CHECK int layout_new_cluster(struct identity *map, const char *const zones[],
                                   char why[STATUS_POLL_WHY_BYTES]);
 
 /* Check whether moving node `number` to `host` would put two replicas of a partition on one

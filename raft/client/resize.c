@@ -6,7 +6,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "log/base/level.h"
 #include "raft/client/layout.h"
 #include "raft/client/regions.h"
 #include "raft/client/resize_impl.h"
@@ -65,12 +64,9 @@ struct resize_regions resize_regions_of(const struct identity *map)
     return regions;
 }
 
-/* Record the region settings in the map. This needs LEVEL_SCALE, because older nodes would honor
- * the settings only in part. */
-static int regions_note(struct identity *map, const struct resize_regions *regions,
-                        struct resize_step *step, bool *fresh)
+/* Record the region settings in the map. */
+static void regions_note(struct identity *map, const struct resize_regions *regions, bool *fresh)
 {
-    if (map->level < LEVEL_SCALE) return resize_refuse(step, ERR_LEVEL, "%s", err_text(ERR_LEVEL));
     *fresh = map->round_trip_ms != regions->round_trip_ms ||
              map->lead_zones_count != regions->lead_zones_count;
     for (unsigned i = 0; i < regions->lead_zones_count; i++)
@@ -78,7 +74,6 @@ static int regions_note(struct identity *map, const struct resize_regions *regio
     memcpy(map->lead_zones, regions->lead_zones, sizeof(map->lead_zones));
     map->lead_zones_count = regions->lead_zones_count;
     map->round_trip_ms = regions->round_trip_ms;
-    return 0;
 }
 
 /* Apply the request to polled->map. Sets *fresh unless this change has already been started. */
@@ -102,7 +97,8 @@ static int request_apply(struct status_poll *polled, struct client_resize *req,
             map->replicas_count = req->replicas_count;
             return 0;
         case RESIZE_REGIONS:
-            return regions_note(map, &req->regions, step, fresh);
+            regions_note(map, &req->regions, fresh);
+            return 0;
         case RESIZE_BALANCE:
             *fresh = !req->begun && !replicas_are_leaving(map);
             return 0;
@@ -253,13 +249,13 @@ static int map_check(const struct identity *map, bool grows, struct resize_step 
     struct buf text = {0};
     next.version++;
     identity_put_map(&next, &text);
-    bool fits = text.len + (grows ? MAP_SPARE_BYTES : 0) <= identity_map_bytes_max(map->level);
+    bool fits = text.len + (grows ? MAP_SPARE_BYTES : 0) <= IDENTITY_MAP_BYTES_MAX;
     int err = identity_parse_map(buf_bytes(&text), &next, step->why, sizeof(step->why));
     buf_free(&text);
     if (fits) return err;
-    return resize_refuse(step, ERR_INVAL,
-                         "the cluster map would be too large: run `parley cluster %s` first",
-                         map->level < LEVEL_SCALE ? "upgrade" : "replicas 3");
+    return resize_refuse(
+        step, ERR_INVAL,
+        "the cluster map would be too large: run `parley cluster replicas 3` first");
 }
 
 /* Return whether this request undrains a node while another node is down. Such a request is
@@ -384,8 +380,6 @@ int resize_decide(struct status_poll *polled, struct client_resize *req, struct 
     req->partitions_count = polled->map.parts_count;
     req->done_count = req->nodes_count = 0;
     req->over = false;
-    if (polled->map.level < LEVEL_PLACE)
-        return resize_refuse(step, ERR_LEVEL, "%s", err_text(ERR_LEVEL));
     int err = request_apply(polled, req, step, &fresh);
     if (err != 0) return err;
     for (unsigned i = 0; i < polled->map.nodes_count; i++)

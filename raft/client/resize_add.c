@@ -2,7 +2,6 @@
  *
  * If a new node restarts before it has received the cluster map, it is added again with the next
  * incarnation number. */
-#include "log/base/level.h"
 #include "raft/client/resize_impl.h"
 #include "raft/program/options.h"
 
@@ -75,11 +74,11 @@ static int new_node_read(const struct status_poll *polled, struct client_resize 
                              at);
     if (json_object_get(response, "cert_days") == NULL && members_encrypt(polled))
         return uncertified_refuse(step, at);
-    if (status_poll_number(response, "level_max") < map->level)
+    if (status_poll_number(response, "level_max") < identity_level_needed(map))
         return resize_refuse(step, ERR_VERSION,
                              "the logd at %s does not support the current cluster level (%u): "
                              "install a newer version",
-                             at, map->level);
+                             at, identity_level_needed(map));
     if (out->folder == 0)
         return resize_refuse(step, ERR_BUSY,
                              "node %u is still starting; if this persists, check its log",
@@ -142,12 +141,6 @@ static int new_node_admit(struct status_poll *polled, const struct identity_node
     if (known == NULL && polled->map.nodes_count == NODES_MAX)
         return resize_refuse(step, ERR_INVAL, "a cluster can have at most %u nodes",
                              (unsigned)NODES_MAX);
-    if (known == NULL && polled->map.nodes_count == LEGACY_NODES_MAX &&
-        polled->map.level < LEVEL_SCALE)
-        return resize_refuse(step, ERR_INVAL,
-                             "more than %u nodes need cluster level %u: upgrade every node, then "
-                             "run `parley cluster upgrade`",
-                             (unsigned)LEGACY_NODES_MAX, (unsigned)LEVEL_SCALE);
     int err = known == NULL ? 0 : number_check(polled, known, node, step);
     if (err != 0) return err;
     if (known == NULL) *fresh = true;

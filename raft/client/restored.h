@@ -14,10 +14,13 @@
 #define RESTORE_DONE "done"
 
 /* If the cluster was restored from a backup, hold all requests until RESTORE_DONE shows that the
- * restore has finished. Call this right after client_create. */
+ * restore has finished. Also hold them during an unfinished upgrade (log/base/level.h). Call this
+ * right after client_create. */
 void client_await_restore(struct client *client);
 /* Whether the cluster has reported that the restore is unfinished. */
 bool client_restore_pending(const struct client *client);
+/* Whether the cluster has reported that an upgrade is unfinished. */
+bool client_upgrade_pending(const struct client *client);
 
 /* Make feed `name` skip ahead to the position in `upto`, a completed client_changed request, and
  * release the feed's lease. The feed must not be open. The caller sets req->deadline_ms and

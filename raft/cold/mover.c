@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "raft/cold/mover_impl.h"
 #include "raft/program/drill.h"
 
@@ -42,8 +41,7 @@ static term_t leading_term(const struct mover *mover, const struct partition *pa
 {
     /* A drill shares the real cluster's bucket, so it never takes on the leader's work. */
     if (drill_is_cluster(mover->config.identity->cluster)) return 0;
-    bool leads = part_leads(partition->part) && mover->config.identity->level >= LEVEL_COLD;
-    return leads && !mover->stopped ? part_term(partition->part) : 0;
+    return part_leads(partition->part) && !mover->stopped ? part_term(partition->part) : 0;
 }
 
 /* Return whether leadership or the KEEP_HOT rules have changed since partition_update. */

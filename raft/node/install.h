@@ -52,8 +52,7 @@ struct install_host {
      * newer than our manifest. */
     void (*checkpoint)(void *arg, part_t part);
     void *arg;
-    const unsigned *level; /* The cluster's, as for level_of. Borrowed. */
-    const bool *disk_low;  /* Writes fail for lack of space. Borrowed; may be NULL. */
+    const bool *disk_low; /* Writes fail for lack of space. Borrowed; may be NULL. */
 
     const struct store_budget *budget; /* Limits the memory of pins. Borrowed. */
 };

@@ -13,7 +13,6 @@
  * that arrives out of order is dropped, and requested again after the timeout. */
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "raft/node/install_impl.h"
 
@@ -288,9 +287,8 @@ static void fetch_finished(void *arg, int err)
 
 /* ---- responses ---- */
 
-/* Return whether another READ may be sent. Below LEVEL_SCALE, only one READ may be pending, because
- * an older source may drop concurrent READs. The same limit applies after a timeout, until the
- * source responds again. */
+/* Return whether another READ may be sent. After a timeout, only one READ may be pending until
+ * the source responds again. */
 static bool read_allowed(const struct fetch *fetch)
 {
     struct install *install = fetch->install;
@@ -298,8 +296,7 @@ static bool read_allowed(const struct fetch *fetch)
         return false;
     if (store_install_backlog(fetch->staged) > BACKLOG_BYTES_MAX) return false;
     if (fetch->reads_count == 0) return true;
-    return level_of(install->host.level) >= LEVEL_SCALE && fetch->tries <= 1 &&
-           fetch->reads_count < INSTALL_READS_MAX &&
+    return fetch->tries <= 1 && fetch->reads_count < INSTALL_READS_MAX &&
            window_has_room(fetch->window, install->env, INSTALL_CHUNK_BYTES);
 }
 

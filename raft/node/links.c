@@ -303,7 +303,7 @@ int links_create(struct env *env, const struct links_config *config, struct link
                  .level = config->level,
                  .level_max = config->level_max != 0 ? config->level_max : LEVEL_MAX},
         .created_ms = env_now_ms(env),
-        .level_checked = level_of(config->level),
+        .level_checked = *config->level,
         .sending = {.durable = config->boot - 1}};
     env_task_init(&links->work, ENV_PHASE_LOG, links_work);
     peers_match(links, config->peers, config->peers_count);
@@ -345,13 +345,12 @@ void links_tick(struct links *links)
             link_send_lazy(links, out);
         }
     links_meet(links);
-    if (links_met(links) && level_of(links->self.level) >= LEVEL_COPIES) seen_stamp(links->seen);
+    if (links_met(links)) seen_stamp(links->seen);
 }
 
 void links_set_peers(struct links *links, const struct links_peer *peers, unsigned count)
 {
-    unsigned level = level_of(links->self.level);
-    CHECK(level >= links->level_checked);
+    unsigned level = *links->self.level;
     peers_match(links, peers, count);
     for (unsigned i = 0; i < count; i++) {
         struct link_peer *peer = link_peer_find(links, node_of(peers[i].id));

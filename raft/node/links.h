@@ -17,8 +17,7 @@
  * map has: a copy of a node's disk that is started elsewhere is refused, and the original works on.
  * A node that comes back with less than was seen of its log is refused, and told that it has
  * forgotten; until it has heard from the others it neither sends items nor takes any
- * (raft/node/seen.h). Builds of level 1 do not say who they are: from them the newest connection
- * counts.
+ * (raft/node/seen.h).
  *
  * A caller of this cluster that is no peer was added since this node's map, or removed since its
  * own. The two exchange their maps, and the one with the older map learns which it is.
@@ -97,7 +96,7 @@ struct links_config {
     uint64_t cluster;
     uint64_t self;                  /* Our raft id: incarnation * 256 + node. */
     batch_t boot;                   /* Which batch the log went on with at this start. */
-    const unsigned *level;          /* The cluster's, which may rise. Borrowed; NULL: LEVEL_MAX. */
+    const unsigned *level;          /* Borrowed: what peers must support (identity_level_needed). */
     unsigned level_max;             /* 0: LEVEL_MAX; less: as an earlier build, for tests. */
     struct env_address listen;      /* Port 0: any. */
     const struct links_peer *peers; /* The others; copied. */
@@ -157,8 +156,7 @@ uint64_t links_peer_id(const struct links *links, uint8_t node);
 MUST_CHECK bool links_relay(const struct links *links, struct link_relay *relay,
                             struct env_address *address);
 /* What that node says of itself on our connection to it: which level its build knows, which start
- * of it this is. False while there is no connection. A build of level 1 says no more than that, and
- * only after the first item. */
+ * of it this is. False while there is no connection. */
 MUST_CHECK bool links_said(const struct links *links, uint8_t node, struct link_alive *out);
 /* What raft id `from` said last: its wall clock, brought up to now, and its flags. False when it
  * said nothing for LINK_CLOCK_MS_MAX. */

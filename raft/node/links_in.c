@@ -6,12 +6,9 @@
  *     NEW -> WAITING -> BELIEVED        NEW -> STRANGER        NEW -> RELAYED
  *
  * Failure modes: another start answers, or nothing does within LINK_OPEN_MS: refused, and tried
- * again by the peer. Until this node has met the others, items wait unread.
- * A build of level 1 answers without saying which start it is: of its connections the newest
- * counts. */
+ * again by the peer. Until this node has met the others, items wait unread. */
 #include <stdio.h>
 
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "raft/node/links_impl.h"
 #include "raft/wire/identity.h"
@@ -77,8 +74,7 @@ static const char *in_objection(struct links *links, const struct link_hello *he
     }
     const struct link_peer *peer = link_peer_find(links, node_of(hello->from));
     if (peer == NULL) return "the connecting node is not in this cluster's map";
-    unsigned level = level_of(links->self.level);
-    unsigned knows = hello->level_max != 0 ? hello->level_max : link_out_knows(peer);
+    unsigned level = *links->self.level;
     if (hello->level > links->self.level_max) {
         snprintf(text, text_bytes,
                  "the connecting node is at cluster level %u, but the receiving node supports only "
@@ -86,11 +82,9 @@ static const char *in_objection(struct links *links, const struct link_hello *he
                  (unsigned)hello->level, links->self.level_max);
         return text;
     }
-    if (level > LEVEL_FIRST && knows < level) {
+    if (hello->level_max < level) {
         snprintf(text, text_bytes,
-                 "the cluster is at level %u, which the connecting node does not support or has "
-                 "not yet learned of",
-                 level);
+                 "the cluster needs level %u, which the connecting node does not support", level);
         return text;
     }
     const struct link_in *in = &peer->in[hello->class];
@@ -149,7 +143,7 @@ static bool in_replaced(struct link_conn *c, const struct link_hello *hello)
     return true;
 }
 
-/* Exchange maps with a node that is not in ours. False: it is, or nodes do not come and go yet. */
+/* Exchange maps with a node that is not in ours. False: it is. */
 static bool in_stranger(struct link_conn *c, const struct link_hello *hello)
 {
     const struct links *links = c->links;
@@ -157,7 +151,6 @@ static bool in_stranger(struct link_conn *c, const struct link_hello *hello)
     uint8_t node = node_of(hello->from);
     if (hello->cluster != self->cluster || hello->to != node_of(self->id)) return false;
     if (node == node_of(self->id) || link_peer_find(links, node) != NULL) return false;
-    if (level_of(self->level) < LEVEL_RESIZE && hello->level < LEVEL_RESIZE) return false;
     caller_move(&c->caller, CALLER_STRANGER);
     link_conn_say_map(c);
     return true;
@@ -173,7 +166,7 @@ static void alive_say(struct link_conn *c)
     size_t at = frame_begin(out, LINK_ALIVE);
     struct link_alive alive = {(uint16_t)self->level_max, self->boot, self->start,
                                c->caller.state == CALLER_BELIEVED};
-    if (self->level_max > LEVEL_FIRST) link_alive_encode(&alive, out);
+    link_alive_encode(&alive, out);
     frame_end(out, at);
 }
 
@@ -205,13 +198,6 @@ static void in_drop(struct link_conn *c, const char *reason)
     link_conn_close(c);
 }
 
-/* Between connections of a build of level 1. */
-static bool in_is_older(const struct link_in *in, const struct link_hello *hello)
-{
-    if (hello->from != in->from) return hello->from < in->from;
-    return hello->boot < in->boot;
-}
-
 /* Believe a caller that waits, refuse it, or let it wait on. */
 static void in_judge(struct link_conn *c)
 {
@@ -219,15 +205,10 @@ static void in_judge(struct link_conn *c)
     const struct link_peer *peer = link_peer_find(c->links, node_of(hello->from));
     const struct link_in *in = &peer->in[hello->class];
     bool answered = peer->target.answers > c->caller.answers;
-    bool first_level = answered && peer->target.start == 0;
     char text[LINK_REASON_BYTES_MAX];
     if (hello->start == in->start && hello->count <= in->count) {
         in_drop(c, in_older);
     } else if (peer->target.start == hello->start || MUTANT(copy_believed)) {
-        in_believe(c);
-    } else if (first_level && in_is_older(in, hello)) {
-        in_drop(c, in_older);
-    } else if (first_level) {
         in_believe(c);
     } else if (answered) {
         snprintf(text, sizeof text,
@@ -297,8 +278,6 @@ static int in_hello(struct link_conn *c, struct slice body)
     struct link_hello hello;
     int err = link_hello_decode(body, &hello);
     char text[LINK_REASON_BYTES_MAX];
-    if (err == 0 && links->self.level_max == LEVEL_FIRST && hello.level > LEVEL_FIRST)
-        err = ERR_VERSION;
     if (err == ERR_VERSION) in_refuse(c, "incompatible version of the peer protocol");
     if (err != 0) return err;
     const char *objection = link_conn_impostor(c, node_of(hello.from), text);
@@ -338,7 +317,7 @@ static int in_hello(struct link_conn *c, struct slice body)
 
 bool links_relay(const struct links *links, struct link_relay *relay, struct env_address *address)
 {
-    if (links->closing || level_of(links->self.level) < LEVEL_RELAY) return false;
+    if (links->closing) return false;
     if (links_peer_id(links, relay->to) == 0) return false;
     relay->cluster = links->self.cluster;
     relay->from = links->self.id;

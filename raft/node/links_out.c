@@ -14,7 +14,6 @@
  * - The peer says that this node was replaced (REPLACED), or is not in its cluster map (MAP).
  * - The peer is silent for LINK_SILENT_MS, or DNS is slow.
  * - A connection attempt hangs because it began while the peer's machine was off. We restart it. */
-#include "log/base/level.h"
 #include "raft/node/links_impl.h"
 #include "raft/wire/identity.h"
 
@@ -61,8 +60,7 @@ void link_out_placed(struct link_peer *peer)
 /* ---- links coming up and going down ---- */
 
 /* Bring the link up if the cluster has accepted this node (links_met), and the peer has reported
- * which cluster level it supports. That level decides whether we must send our WAL position before
- * any items. */
+ * which cluster level it supports. */
 static void out_open(struct links *links, struct link_out *out)
 {
     if (!links_met(links) || out->state != OUT_GREETED) return;
@@ -161,9 +159,6 @@ static int out_welcomed(struct link_conn *c, struct slice body)
     out->peer_id = welcome.from;
     out->backoff_ms = LINK_BACKOFF_MS_MIN;
     peer->target.down_err = 0;
-    /* Send an empty frame, because a peer that supports only cluster level 1 sends ALIVE only in
-     * response to a frame. */
-    link_send_state(c->links, out);
     return 0;
 }
 
@@ -304,7 +299,7 @@ static void out_connect(struct links *links, struct link_out *out)
                                .boot = self->boot,
                                .start = self->start,
                                .count = ++links->dialing.count,
-                               .level = (uint16_t)level_of(self->level),
+                               .level = (uint16_t)*self->level,
                                .level_max = (uint16_t)self->level_max,
                                .met = links_met(links)};
     struct buf *buf = env_conn_out(links->env, c->conn);
@@ -375,7 +370,7 @@ unsigned link_out_knows(const struct link_peer *peer)
 bool link_out_vouches(const struct link_peer *peer)
 {
     const struct link_out *out = &peer->out[LINK_MESSAGES];
-    return out->state >= OUT_GREETED && (out->said.taken || out->said.level == LEVEL_FIRST);
+    return out->state >= OUT_GREETED && out->said.taken;
 }
 
 void link_out_there(struct links *links, struct link_peer *peer)

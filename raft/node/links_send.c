@@ -7,7 +7,6 @@
  * Invariants: every frame is closed by the end of the event loop iteration. After that, a
  * non-deferred item remains queued only if the connection has unsent data. This guarantees a later
  * call to drained(). */
-#include "log/base/level.h"
 #include "raft/node/links_impl.h"
 
 enum {
@@ -70,7 +69,7 @@ static void position_put(struct buf *buf, const struct seen_place *place)
 static void send_own_position(const struct links *links, struct link_out *out, struct buf *buf)
 {
     batch_t durable = links->sending.durable;
-    if (out->sending.told == durable || out->said.level < LEVEL_PLACES) return;
+    if (out->sending.told == durable) return;
     struct seen_place own = {links->self.id, links->self.start, durable};
     out->sending.told = durable;
     buf_u8(buf, LINK_ITEM_PLACES);
@@ -118,7 +117,7 @@ void link_send_places(struct links *links, struct link_out *out, uint64_t now_ms
     struct link_sending *sending = &out->sending;
     struct seen_place places[NODES_MAX];
     uint64_t version = seen_version(links->seen);
-    if (out->state != OUT_UP || out->conn->closing || out->said.level < LEVEL_PLACES) return;
+    if (out->state != OUT_UP || out->conn->closing) return;
     if (sending->told == links->sending.durable && sending->told_version == version) return;
     if (sending->told_ms != 0 && now_ms - sending->told_ms < SEEN_TELL_MS) return;
     struct buf *buf = send_frame(links, out);
@@ -256,7 +255,7 @@ bool links_clogged(const struct links *links, uint64_t to)
     return out != NULL && env_conn_backlog(links->env, out->conn->conn) > 0;
 }
 
-/* Send the next item, or one piece of it if it is large and the peer supports pieces. */
+/* Send the next item, or one piece of it if it is large. */
 static void queued_send_next(struct links *links, struct link_out *out)
 {
     struct link_sending *sending = &out->sending;
@@ -264,7 +263,7 @@ static void queued_send_next(struct links *links, struct link_out *out)
     const uint8_t *bytes = item + LINK_ITEM_HEAD_BYTES + sending->piece_at;
     size_t all = get_u32(item + 1), left = all - sending->piece_at;
     CHECK(sending->piece_at <= all);
-    bool last = left <= LINK_PIECE_BYTES || out->said.level < LEVEL_PIECES;
+    bool last = left <= LINK_PIECE_BYTES;
     size_t some = last ? left : LINK_PIECE_BYTES;
     struct buf *buf = send_frame(links, out);
     buf_u8(buf, !last                   ? LINK_ITEM_PIECE

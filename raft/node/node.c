@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "log/base/level.h"
 #include "raft/node/node_impl.h"
 #include "raft/node/status.h"
 #include "raft/wire/supersedes.h"
@@ -41,6 +42,7 @@ void node_identify(struct node *node, const struct identity *identity)
 {
     CHECK(node->member.parts == NULL || identity->parts_count == node->identity.parts_count);
     node->identity = *identity;
+    node->level_needed = identity_level_needed(identity);
     local_follow_map(node);
     local_list_parts(node);
 }
@@ -176,6 +178,34 @@ static void say_way_out(const struct node *node, char *why, size_t why_bytes)
             (unsigned)node->config.node);
 }
 
+int node_check_level(const char *dir, const struct identity *identity, bool upgrade_data, char *why,
+                     size_t why_bytes)
+{
+    if (!level_is_unfinished(identity->level) || identity->upgrading || upgrade_data) return 0;
+    snprintf(why, why_bytes,
+             "%s: the data is at cluster level %u, but a rolling upgrade needs level %u; nothing "
+             "was changed. Either install version 0.5 and run `parley cluster upgrade`, or stop "
+             "all nodes and start each one with `upgrade-data = yes`, which cannot be undone",
+             dir, identity->level, (unsigned)LEVEL_FLOOR);
+    return ERR_VERSION;
+}
+
+/* Make older releases refuse the directory, before anything is written in a newer format. */
+static int upgrade_begin(struct node *node, char *why, size_t why_bytes)
+{
+    if (!level_is_unfinished(node->identity.level)) return 0;
+    int err =
+        node_check_level(node->dir, &node->identity, node->config.upgrade_data, why, why_bytes);
+    if (err != 0) return err;
+    err = identity_save(node->env, node->dir, &node->identity);
+    if (err != 0)
+        snprintf(why, why_bytes, "%s: %s", node->dir, err_text(err));
+    else
+        diag_warn(node->diag, "node",
+                  "the upgrade is unfinished: start all nodes, then run `parley cluster upgrade`");
+    return err;
+}
+
 static int folder_take(struct node *node, char *why, size_t why_bytes)
 {
     /* The folder of another node gets no lock; what else is wrong is told under the lock. */
@@ -192,6 +222,7 @@ static int folder_take(struct node *node, char *why, size_t why_bytes)
     if (err == ERR_NOT_FOUND) return peer_probe(node, why, why_bytes);
     if (err == 0 && map_is_past(node, why, why_bytes)) return ERR_FOREIGN;
     if (err == 0) err = folder_keys_check(node->env, node->dir, &node->keys, why, why_bytes);
+    if (err == 0) err = upgrade_begin(node, why, why_bytes);
     if (err == 0) err = past_load(node, why, why_bytes);
     if (err == 0 && fence_successor(node) != 0) return fence_open(node, why, why_bytes);
     if (err == 0 && past_is(node)) {

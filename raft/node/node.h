@@ -72,6 +72,7 @@ struct node_config {
     const char *encrypted;         /* device_encrypted of dir; told to operators. NULL: unknown. */
     const char *disk_id;           /* Borrowed: device_id of dir, for operators. May be NULL. */
     bool trust_clock;              /* The trusted time (trusted_time.h) jumps with the clocks. */
+    bool upgrade_data;             /* Accept a directory of a release before the previous one. */
     const struct data_keys *data_keys; /* Copied; may be NULL. Encrypts the node's files. */
     /* Borrowed; why the last reload rejected the key file. NULL or empty if it did not. */
     const char *data_key_error;
@@ -83,6 +84,9 @@ struct node_config {
     void *arg;
 };
 
+/* Returns ERR_VERSION, with advice in `why`, if a node would refuse `dir` as too old. */
+MUST_CHECK int node_check_level(const char *dir, const struct identity *identity, bool upgrade_data,
+                                char *why, size_t why_bytes);
 /* config: copied. diag: borrowed. */
 MUST_CHECK int node_create(struct env *env, const struct node_config *config, struct diag *diag,
                            struct node **out, char *why, size_t why_bytes);
@@ -102,15 +106,6 @@ void node_stop(struct node *node, void (*stopped)(void *arg), void *arg);
 /* For the simulator's crash: frees memory; env is dead already. */
 void node_abandon(struct node *node);
 
-struct node_fence_view {
-    uint64_t successor; /* Not 0: the node has stopped, because this cluster superseded its own. */
-    /* A superseded node that connected recently, and is too old to stop itself; or zeroes. */
-    struct node_of_cluster {
-        uint64_t cluster;
-        uint8_t node;
-    } running;
-};
-
 /* ---- what others may see of it; borrowed, NULL or 0 while the node belongs to no cluster ---- */
 struct cold_status {
     const char *error; /* Why cold history cannot be read or moved; NULL if it can. */
@@ -127,11 +122,11 @@ struct node_view {
     const struct seen *seen; /* How far the logs of the others were seen. */
     struct serve *serve;     /* Always there. */
     const struct node_config *config;
-    uint64_t folder;  /* While it belongs to no cluster: what its folder is known by. */
-    batch_t past;     /* Not 0: the folder was put back from the past; its log was seen there. */
-    uint64_t past_of; /* Which cluster it belongs to, if `past` or fence.successor is set. */
-    struct node_fence_view fence;
-    bool possible_loss;         /* Acknowledged writes may be lost (raft/node/overwritten.h), */
+    uint64_t folder;    /* While it belongs to no cluster: what its folder is known by. */
+    batch_t past;       /* Not 0: the folder was put back from the past; its log was seen there. */
+    uint64_t past_of;   /* Which cluster it belongs to, if `past` or `successor` is set. */
+    uint64_t successor; /* Not 0: the node has stopped, because this cluster superseded its own. */
+    bool possible_loss; /* Acknowledged writes may be lost (raft/node/overwritten.h), */
     uint64_t overwritten_count; /* and this many entries were saved. */
     uint64_t started_ms;        /* env's clock. */
     const struct store_budget *budget;

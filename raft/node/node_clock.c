@@ -24,7 +24,7 @@ static int64_t read_clocks(const struct node *node)
 void node_clock_tell(struct node *node, uint64_t to)
 {
     uint8_t time[8];
-    if (node->member.links == NULL || node->identity.level < LEVEL_TRUSTED_TIME || to == 0) return;
+    if (node->member.links == NULL || to == 0) return;
     put_u64(time, (uint64_t)node->member.clock.trusted.ms);
     (void)links_send(node->member.links, to, LINK_MESSAGES, NODE_ITEM_TIME,
                      (struct slice){time, sizeof(time)});

@@ -15,11 +15,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "log/base/level.h"
 #include "raft/node/node_impl.h"
 #include "raft/wire/supersedes.h"
-
-enum { RUNNING_MS = 30 * 1000 }; /* Well above LINK_BACKOFF_MS_DISTANT. */
 
 uint64_t fence_successor(const struct node *node)
 {
@@ -51,11 +48,6 @@ struct link_successor fence_check_caller(void *arg, const struct link_hello *hel
         return (struct link_successor){fence_successor(node), .forwarded = true};
     struct supersedes list = supersedes_of(&node->identity);
     if (!supersedes_has(&list, hello->cluster)) return (struct link_successor){0};
-    if (hello->level_max < LEVEL_SUPERSEDE) {
-        node->past.fence.running =
-            (struct node_of_cluster){hello->cluster, identity_node_of(hello->from)};
-        node->past.fence.running_until_ms = env_now_ms(node->env) + RUNNING_MS;
-    }
     return (struct link_successor){.cluster = node->identity.cluster};
 }
 
@@ -83,13 +75,11 @@ int fence_open(struct node *node, char *why, size_t why_bytes)
 
 void fence_view(const struct node *node, struct node_view *out)
 {
-    out->fence.successor = fence_successor(node);
-    if (out->fence.successor != 0) {
+    out->successor = fence_successor(node);
+    if (out->successor != 0) {
         out->past_of = node->identity.cluster;
         out->folder = 0; /* Commands must not take the directory for an empty one. */
     }
-    if (env_now_ms(node->env) < node->past.fence.running_until_ms)
-        out->fence.running = node->past.fence.running;
 }
 
 void fence_tick(struct node *node)

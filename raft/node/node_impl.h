@@ -27,11 +27,11 @@ enum node_item {
     NODE_ITEM_LEFT,     /* u16 part, u64 version of the map: the group is as that wants it. */
     NODE_ITEM_PING,     /* This and the next: see raft/node/timing.h. */
     NODE_ITEM_PONG,
-    NODE_ITEM_VOTED, /* u8 node that took part although it had forgotten. From LEVEL_COPIES on. */
-    NODE_ITEM_COLD,  /* For mover_receive. From LEVEL_COLD on. */
-    NODE_ITEM_MAP_VERSION, /* u64 version of the sender's map. This and the next: LEVEL_SCALE. */
+    NODE_ITEM_VOTED,       /* u8 node that took part although it had forgotten. */
+    NODE_ITEM_COLD,        /* For mover_receive. */
+    NODE_ITEM_MAP_VERSION, /* u64 version of the sender's map. */
     NODE_ITEM_MAP_REQUEST, /* Empty; the response is NODE_ITEM_MAP. */
-    NODE_ITEM_TIME,        /* u64 trusted time of the sender. From LEVEL_TRUSTED_TIME on. */
+    NODE_ITEM_TIME,        /* u64 trusted time of the sender. */
 };
 
 enum node_state {
@@ -143,7 +143,6 @@ void form_after(struct node *node, uint32_t ms);               /* not before tha
 struct seeding {
     uint64_t cluster; /* Of which there may be files; 0: of none. */
     part_t part;
-    unsigned level;
     struct store *store;           /* Of part, while it is filled. */
     struct store_install *install; /* While rows come. */
     uint64_t taken_bytes;          /* By install. */
@@ -240,8 +239,6 @@ MUST_CHECK int place_receive(struct node *node,
 struct node_fence {
     struct links *links; /* Replaces member.links once this node is superseded. */
     bool closing;
-    struct node_of_cluster running; /* See struct node_fence_view. */
-    uint64_t running_until_ms;
 };
 
 uint64_t fence_successor(const struct node *node); /* 0 unless this node is superseded. */
@@ -326,6 +323,7 @@ struct node {
     struct env_file *lock;
     enum node_state state;
     struct identity identity;
+    unsigned level_needed; /* identity_level_needed, for the links. */
     struct store_budget budget;
     struct part_share share; /* Of each partition, by now: node_turn.c's. */
     struct serve *serve;

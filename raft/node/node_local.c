@@ -18,7 +18,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "raft/node/node_impl.h"
 #include "raft/node/status.h"
 
@@ -26,7 +25,6 @@ enum { PATH_BYTES = 4096, AGAIN_MS = 1000 };
 
 static bool is_sparse(const struct identity *map)
 {
-    if (map->level < LEVEL_SCALE) return false;
     for (unsigned i = 0; i < map->nodes_count; i++)
         if (map->nodes[i].group != 0) return true;
     return map->nodes_count > LEGACY_NODES_MAX;
@@ -99,8 +97,7 @@ static struct store_config store_config_of(struct node *node, unsigned part, cha
                                  .owner = node->identity.cluster,
                                  .budget = &node->budget,
                                  .bucket = monitor_bucket(node->member.monitor),
-                                 .keys = &node->keys,
-                                 .level = &node->identity.level};
+                                 .keys = &node->keys};
 }
 
 static int open_store(struct node *node, const struct store_config *store, struct part **out,

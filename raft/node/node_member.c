@@ -32,7 +32,6 @@ static int log_open(struct node *node, char *why, size_t why_bytes)
                                 .owner = node->identity.cluster ^ node->member.raft_id,
                                 .parts_count = node->identity.parts_count,
                                 .keys = &node->keys,
-                                .level = &node->identity.level,
                                 .file_bytes = node->config.wal_file_bytes};
     struct wal_handlers handlers = node_wal_handlers(node);
     int err = wal_open(node->env, &config, &handlers, &node->member.wal, why, why_bytes);
@@ -113,11 +112,12 @@ int member_links_create(struct node *node, struct links **out, char *why, size_t
 {
     struct links_peer peers[NODES_MAX];
     unsigned count = map_peers(node, &node->identity, peers);
+    node->level_needed = identity_level_needed(&node->identity);
     struct links_config config = {
         .cluster = node->identity.cluster,
         .self = identity_raft_id(node->identity.incarnation, node->identity.node),
         .boot = node->member.boot,
-        .level = &node->identity.level,
+        .level = &node->level_needed,
         .listen = node->config.listen_peer,
         .peers = peers,
         .peers_count = count,

@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "log/env/job.h"
 #include "raft/node/node_impl.h"
 
@@ -19,8 +18,7 @@ enum { PATH_BYTES = 4096, AGAIN_MS = 1000 };
 int past_load(struct node *node, char *why, size_t why_bytes)
 {
     if (node->past.overwritten == NULL)
-        node->past.overwritten =
-            overwritten_open(node->env, node->dir, &node->keys, &node->identity.level, node->diag);
+        node->past.overwritten = overwritten_open(node->env, node->dir, &node->keys, node->diag);
     int err = seen_open(node->env, node->dir, node->diag, &node->past.seen);
     if (err != 0) snprintf(why, why_bytes, "%s/peers: %s", node->dir, err_text(err));
     return err;
@@ -52,8 +50,7 @@ void past_voted(void *arg, uint8_t peer)
 {
     struct node *node = arg;
     overwritten_suspect(node->past.overwritten, peer);
-    for (unsigned i = 0; node->identity.level >= LEVEL_COPIES && i < node->identity.nodes_count;
-         i++) {
+    for (unsigned i = 0; i < node->identity.nodes_count; i++) {
         uint64_t to = links_peer_id(node->member.links, node->identity.nodes[i].number);
         if (to != 0)
             (void)links_send(node->member.links, to, LINK_MESSAGES, NODE_ITEM_VOTED,

@@ -10,7 +10,6 @@
  * These steps run automatically, because a replica left outside its group would miss erasures and
  * pin the WAL. The partition's leader repeats step 2, in case the report was lost or the map's
  * version has changed. */
-#include "log/base/level.h"
 #include "raft/node/node_impl.h"
 #include "raft/wire/map_txn.h"
 
@@ -123,7 +122,7 @@ void place_tick(struct node *node)
     uint64_t now_ms = env_now_ms(node->env);
     /* Wait for the newest map. With a stale map, a leader could re-add a leaving replica. */
     if (node->state != NODE_RUNNING || !map_is_newest(node)) return;
-    bool report_due = now_ms >= node->place.tell_ms && map->level >= LEVEL_PLACE;
+    bool report_due = now_ms >= node->place.tell_ms;
     for (unsigned i = 0; i < node->local.parts_count; i++) {
         struct part *part = node->local.parts[i];
         part_t p = part_number(part);

@@ -75,8 +75,7 @@ static int empty_store_open(struct node *node, part_t part, struct store **out)
                                   .part = part,
                                   .owner = node->seeding.cluster,
                                   .budget = &node->budget,
-                                  .keys = &node->keys,
-                                  .level = &node->seeding.level};
+                                  .keys = &node->keys};
     err = store_open(node->env, &config, out, why, sizeof(why));
     if (err != 0) diag_error(node->diag, "node", "cannot restore the backup: %s", why);
     return err;
@@ -89,7 +88,6 @@ static int part_begin(struct node *node, const struct seed *seed)
     if (err != 0) return err;
     seeding->cluster = seed->cluster;
     seeding->part = seed->part;
-    seeding->level = (unsigned)seed->from;
     return empty_store_open(node, seed->part, &seeding->store);
 }
 

@@ -205,7 +205,6 @@ struct install_host node_install_host(struct node *node)
                                  .checkpoint = install_wants_checkpoint,
                                  .budget = &node->budget,
                                  .disk_low = &node->disk.low,
-                                 .level = &node->identity.level,
                                  .arg = node};
 }
 

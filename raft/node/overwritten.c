@@ -23,7 +23,6 @@ struct overwritten {
     char dir[PATH_BYTES], path[PATH_BYTES + sizeof(OVERWRITTEN_FILE)];
     char new_path[PATH_BYTES + sizeof(OVERWRITTEN_FILE ".new")];
     const struct data_keys *keys;
-    const unsigned *level;
     key_id_t key_id; /* The file's key. */
     /* The keys of the file's other versions. Those versions may remain on disk until the file has
      * been replaced durably. */
@@ -222,7 +221,7 @@ void overwritten_tick(struct overwritten *o)
         return;
     }
     bool writes = o->pending.len > 0 || o->file_bytes == 0 || o->replacing.count > 0 ||
-                  o->key_id != data_keys_writing(o->keys, o->level);
+                  o->key_id != data_keys_writing(o->keys);
     bool write_now = writes && !o->failing;
     if (o->jobs.first != NULL || (!write_now && now_ms < o->check_ms)) return;
     struct append *append = mem_zero(sizeof(*append));
@@ -231,7 +230,7 @@ void overwritten_tick(struct overwritten *o)
     append->writes = writes;
     if (writes) {
         if (o->keys != NULL) append->keys = *o->keys;
-        file_key_create(o->env, o->keys, o->level, &append->key);
+        file_key_create(o->env, o->keys, &append->key);
         if (key_usage_of(&o->replacing, append->key.id) == 0)
             key_usage_add(&o->replacing, append->key.id, o->file_bytes + sizeof(head));
     }
@@ -291,7 +290,7 @@ void overwritten_key_usage(const struct overwritten *o, struct key_usage *usage)
 /* ---- lifecycle ---- */
 
 struct overwritten *overwritten_open(struct env *env, const char *dir, const struct data_keys *keys,
-                                     const unsigned *level, struct diag *diag)
+                                     struct diag *diag)
 {
     struct overwritten *o = mem_zero(sizeof(*o));
     struct reading reading = {0};
@@ -302,7 +301,6 @@ struct overwritten *overwritten_open(struct env *env, const char *dir, const str
     snprintf(o->new_path, sizeof(o->new_path), "%s/" OVERWRITTEN_FILE ".new", dir);
     (void)!env_unlink(env, o->new_path); /* Remove any leftover from a crash. */
     o->keys = keys;
-    o->level = level;
     o->reporting = file_read(env, o->path, keys, &reading) != ERR_NOT_FOUND;
     o->key_id = reading.key_id;
     o->file_bytes = reading.bytes;

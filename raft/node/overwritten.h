@@ -38,10 +38,10 @@ struct overwritten_entry {
     struct slice data; /* The encoded entry; see log/stream/entry.h. */
 };
 
-/* Load the state from `dir`, the node's data directory. The path is copied. For `keys` and `level`,
+/* Load the state from `dir`, the node's data directory. The path is copied. For `keys`,
  * see struct wal_config. */
 struct overwritten *overwritten_open(struct env *env, const char *dir, const struct data_keys *keys,
-                                     const unsigned *level, struct diag *diag);
+                                     struct diag *diag);
 void overwritten_close(struct overwritten *overwritten); /* Waits for a write under way. */
 /* Abandon pending work after env is destroyed. Call overwritten_close afterward. */
 void overwritten_abandon(struct overwritten *overwritten);

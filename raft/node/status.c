@@ -54,7 +54,7 @@ uint8_t status_copy_awaits(const struct node_view *view)
 
 const char *status_unready(const struct node_view *view)
 {
-    if (view->fence.successor != 0) return "the cluster was superseded by a recovery";
+    if (view->successor != 0) return "the cluster was superseded by a recovery";
     if (view->past != 0) return "the data directory was restored from an older copy";
     if (view->identity == NULL) return "not a member of a cluster";
     if (status_copy_awaits(view) != 0)
@@ -284,8 +284,7 @@ static json_t *key_id_json(key_id_t id)
 
 bool status_encrypts(const struct node_view *view)
 {
-    const unsigned *level = view->identity == NULL ? NULL : &view->identity->level;
-    return data_keys_writing(view->config->data_keys, level) != KEY_ID_PLAIN;
+    return data_keys_writing(view->config->data_keys) != KEY_ID_PLAIN;
 }
 
 /* A path, or the error message of an S3 server, may contain any bytes. */
@@ -380,22 +379,12 @@ static void member_json(const struct node_view *view, json_t *object)
 static void fence_json(const struct node_view *view, json_t *object)
 {
     char text[NODE_FENCE_TEXT_BYTES];
-    const struct node_of_cluster *old = &view->fence.running;
-    if (view->fence.successor != 0) {
+    if (view->successor != 0) {
         node_fence_describe(view->node, text, sizeof(text));
         set(object, "superseded",
-            json_pack("{s:o, s:o, s:s}", "cluster", hex(view->past_of), "by",
-                      hex(view->fence.successor), "text", text));
+            json_pack("{s:o, s:o, s:s}", "cluster", hex(view->past_of), "by", hex(view->successor),
+                      "text", text));
     }
-    if (old->cluster == 0) return;
-    snprintf(text, sizeof(text),
-             "reports that node %u of the superseded cluster %016llx is running a version that "
-             "cannot stop itself: run `systemctl stop logd chatd` there, and move its data "
-             "directory aside",
-             (unsigned)old->node, (unsigned long long)old->cluster);
-    set(object, "superseded_running",
-        json_pack("{s:o, s:i, s:s}", "cluster", hex(old->cluster), "node", (int)old->node, "text",
-                  text));
 }
 
 void status_json(const struct node_view *view, struct buf *out)

@@ -7,7 +7,6 @@
  *    "restoring": false (true: it has part of a restore's data, and no cluster yet),
  *    "copy_awaits": 0 (see status_copy_awaits), "possible_loss": false, "overwritten": 0 (entries),
  *    "superseded": {"cluster": hex, "by": hex, "text": advice} (only if the node has stopped),
- *    "superseded_running": {"cluster": hex, "node": 2, "text": advice} (see node_fence_view),
  *    "uptime_ms": 1, "healthy": true, "disk_low": false, "disk_tight": false,
  *    "disk_free_bytes": 1, "cert_days": 396 (until its certificate ends; absent without one),
  *    "cert_until_ms": 1 (the same as a time),
@@ -76,7 +75,7 @@ bool status_healthy(const struct node_view *view);
 
 /* Append the same in Prometheus' text format; names begin with parley_logd_. */
 void status_metrics(const struct node_view *view, struct buf *out);
-/* Whether new files are encrypted. That takes a data key and LEVEL_DATA_KEYS. */
+/* Whether new files are encrypted. */
 bool status_encrypts(const struct node_view *view);
 
 /* node_local.c: false if the node has no replica of the partition in a cluster that has node groups

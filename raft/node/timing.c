@@ -1,7 +1,6 @@
 /* raft/node/timing.c -- see timing.h. */
 #include "raft/node/timing.h"
 
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "raft/node/node_impl.h"
 
@@ -52,11 +51,9 @@ static uint32_t samples_median(const struct timing_samples *samples)
 static void peer_ping(struct node *node, struct timing_peer *peer, uint8_t number)
 {
     struct links *links = node->member.links;
-    struct link_alive said;
     uint64_t now_ms = env_now_ms(node->env), id = links_peer_id(links, number);
     if (peer->id != id) *peer = (struct timing_peer){.id = id, .answered = true};
     if (id == 0 || now_ms - peer->ping_ms < (peer->answered ? PING_MS : LINK_SILENT_MS)) return;
-    if (!links_said(links, number, &said) || said.level < LEVEL_PING) return;
     uint8_t ping[8];
     put_u64(ping, now_ms);
     peer->ping_ms = now_ms;

@@ -16,7 +16,7 @@
  * background work, and no election timeout can expire before the next tick. The last condition
  * ensures that failover is not delayed.
  *
- * Peers that support LEVEL_PING are pinged, and their replies include their sync times.
+ * Peers are pinged, and their replies include their sync times.
  *
  * Thread: the event loop's.
  * Format: a ping is the sender's clock in ms (u64). A pong echoes that value, followed by the sync

@@ -2,8 +2,8 @@
  *
  * Attributes of the stream, decimal numbers as text; either or both, and without them all is kept.
  * What is older than KEEP_MS goes, and what is older than the last KEEP_BYTES of records: their
- * payloads and some 60 bytes each. The leader of the stream's partition sees to it from level
- * LEVEL_TRIM on; earlier builds carry the attributes along. `parley retention` sets them.
+ * payloads and some 60 bytes each. The leader of the stream's partition sees to it.
+ * `parley retention` sets the attributes.
  * A rule is the attribute KEEP_RULE<prefix> of any stream: the KEEP_MS of all streams of the same
  * partition whose names begin so, and that have none of their own, not even "0". One stream of a
  * partition has them; they are followed once an hour, and when they change.
@@ -19,7 +19,7 @@
 #define KEEP_BYTES "keep_bytes"
 #define KEEP_SIZES "keep_sizes" /* The leader's own notes (raft/part/part_keep.c). */
 
-/* While a stream has this attribute, no policy applies to it. From LEVEL_HOLDS on. */
+/* While a stream has this attribute, no policy applies to it. */
 #define KEEP_HOLD "keep_hold"
 
 #define KEEP_RULE "keep_rule/"

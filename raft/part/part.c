@@ -113,7 +113,7 @@ int part_open(struct env *env, const struct part_config *config, struct part **o
                           .config = *config,
                           .number = config->store.part,
                           .boot = boot_create()};
-    part->config.store = (struct store_config){.level = config->store.level};
+    part->config.store = (struct store_config){0};
     env_task_init(&part->work, ENV_PHASE_WORK, part_work);
     part->keep = keep_create(part);
     propose_init(part);

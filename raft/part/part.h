@@ -8,7 +8,7 @@
  * Errors: ERR_NO_LEADER, ERR_NOT_LEADER: nothing was done. ERR_BUSY: nothing was done, try again
  *         after after_ms. ERR_NO_SPACE: nothing was done, without the disks that are full there is
  *         no majority. ERR_UNKNOWN: leadership was lost while the outcome was open. ERR_DIVERGED:
- *         this replica stopped serving. ERR_LEVEL: nodes of earlier builds could not read it.
+ *         this replica stopped serving.
  * Bounds: PART_QUEUE_BYTES_MAX of transactions not yet proposed, then ERR_BUSY. While more than
  *         unwritten_bytes wait for the node's disk, no entries are taken: as a leader ERR_BUSY, as
  *         a follower they are dropped, and the leader sends them again. While merging is behind a

@@ -338,7 +338,7 @@ struct part {
     struct gate *gate; /* From part_start on; NULL once this replica stopped, or while it moves. */
     struct part_host host;
     struct part_observer observer;
-    struct part_config config; /* Of the store's, the level alone. */
+    struct part_config config; /* Without the store's settings. */
     part_t number;
     struct env_task work;
     struct part_boot *boot; /* What recovery found, until part_start. */

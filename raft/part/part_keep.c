@@ -22,7 +22,6 @@
 #include <stdlib.h>
 
 #include "log/base/bytes.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "log/stream/piece.h"
 #include "raft/part/keep.h"
@@ -551,7 +550,6 @@ void keep_tick(struct part_keep *keep)
 {
     uint64_t now_ms = env_now_ms(keep->part->env);
     if (keep->looking || keep->sweep.listing) return;
-    if (level_of(keep->part->config.store.level) < LEVEL_TRIM) return;
     if (!keep->walking && reader_left(&keep->found) > 0) {
         struct slice stream = read_slice(&keep->found, STREAM_NAME_BYTES_MAX);
         bool leads = part_leads(keep->part);

@@ -17,7 +17,6 @@
 #include <stdlib.h>
 
 #include "log/base/bulk.h"
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "raft/part/part_impl.h"
@@ -216,7 +215,6 @@ static int txn_refusal(const struct part *part, enum part_queue_kind kind, struc
     if (txn.len > TXN_BYTES_MAX) return ERR_TOO_BIG;
     if (part_role(part) != PART_LEADER)
         return part_leader_node(part) != 0 ? ERR_NOT_LEADER : ERR_NO_LEADER;
-    if (txn_peek_level(txn) > level_of(part->config.store.level)) return ERR_LEVEL;
     if (lead_no_space(part)) return ERR_NO_SPACE;
     if (part->proposals.bulk_bytes_max == 0 && kind == QUEUE_BULK) return ERR_NO_SPACE;
     return queue_is_full(&part->proposals, kind, txn) || log_is_full(part) ? ERR_BUSY : 0;
@@ -313,9 +311,8 @@ void propose_tick(struct part *part)
 static void batch_encode(struct part *part, struct part_batch *batch)
 {
     struct entry *entry = &batch->entry;
-    entry->seeded = level_of(part->config.store.level) >= LEVEL_SALTS;
-    entry->indexes_trims = level_of(part->config.store.level) >= LEVEL_RECORD_FEEDS;
-    for (size_t i = 0; i < sizeof entry->seed && entry->seeded; i += 8)
+    entry->seeded = entry->indexes_trims = true;
+    for (size_t i = 0; i < sizeof entry->seed; i += 8)
         put_u64(entry->seed + i, env_random(part->env));
     batch->encoded = part->proposals.spare_encoded;
     part->proposals.spare_encoded = (struct buf){0};

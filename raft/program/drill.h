@@ -3,7 +3,7 @@
  * A drill is a cluster that `parley restore --drill` built. The mark is part of the cluster's id,
  * so it is in every data file and greeting, and no setting removes it.
  *
- * - A drill's nodes move no cold history, serve no backups, and refuse clients of 0.4 and earlier.
+ * - A drill's nodes move no cold history, and serve no backups.
  * - Later clients use a drill only if their process is in drill mode, and then use nothing else.
  * - A process in drill mode makes no HTTP, SMTP or LDAP request, except to read from S3.
  *

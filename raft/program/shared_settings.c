@@ -79,6 +79,7 @@ const struct shared_setting SHARED_SETTINGS[] = {
     {"turn", .flags = SHARED_CHATD | SHARED_PATH_FIRST},
     {"previews", .flags = SHARED_CHATD},
     {"health-messages", .flags = SHARED_CHATD},
+    {"upgrade-days", .flags = SHARED_CHATD},
     {"allow-network", .flags = SHARED_CHATD | SHARED_LIST, .alias = "reach"},
     {"outbound-proxy", .flags = SHARED_CHATD},
     {"outbound-proxy-login", .flags = SHARED_CHATD | SECRET, .parent = "outbound-proxy"},

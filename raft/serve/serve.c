@@ -96,30 +96,11 @@ void serve_bound(struct serve_conn *c)
 
 /* ---- greeting, map and leaders ---- */
 
-/* Clients of 0.1 and 0.2 would take a larger map for a damaged message. Returns 0, or the error
- * with which the client was refused. */
-static int refuse_if_too_old(struct serve_conn *c)
-{
-    const struct wire_map *map = &c->serve->map;
-    if (c->version < WIRE_VERSION_FENCE && drill_is_cluster(map->cluster))
-        return serve_refuse(c, ERR_VERSION,
-                            "this cluster is a restore drill, which clients of version 0.4 and "
-                            "earlier would take for a real one");
-    if (c->version >= WIRE_VERSION_SCALE) return 0;
-    if (map->nodes_count <= LEGACY_NODES_MAX && map->parts_count <= LEGACY_PARTITIONS_MAX) return 0;
-    return serve_refuse(c, ERR_VERSION,
-                        "this cluster has more than 7 nodes or 256 partitions, which clients of "
-                        "versions 0.1 and 0.2 do not support: upgrade the client");
-}
-
 static void say_map(struct serve_conn *c)
 {
-    if (refuse_if_too_old(c) != 0) return;
     struct buf *out = env_conn_out(c->serve->env, c->conn);
-    struct wire_map map = c->serve->map;
-    if (c->version < WIRE_VERSION_LEVEL) map.level = 0;
     size_t at = frame_begin(out, WIRE_MAP);
-    wire_map_encode(&map, out);
+    wire_map_encode(&c->serve->map, out);
     frame_end(out, at);
     serve_bound(c);
 }
@@ -154,7 +135,7 @@ void serve_set_supersedes(struct serve *serve, const struct supersedes *list)
 
 static void say_supersedes(struct serve_conn *c)
 {
-    if (c->version < WIRE_VERSION_FENCE || c->serve->supersedes.count == 0) return;
+    if (c->serve->supersedes.count == 0) return;
     struct buf *out = env_conn_out(c->serve->env, c->conn);
     size_t at = frame_begin(out, WIRE_SUPERSEDES);
     supersedes_encode(&c->serve->supersedes, out);
@@ -200,13 +181,14 @@ static int take_hello(struct serve_conn *c, struct slice body)
     int err = c->relayed ? 0 : take_role(c);
     if (err != 0) return err;
     c->version = wire_version_common(&m, WIRE_VERSION_MIN, WIRE_VERSION_MAX);
-    if (c->version == 0) return serve_refuse(c, ERR_VERSION, "no protocol version in common");
+    if (c->version == 0)
+        return serve_refuse(
+            c, ERR_VERSION,
+            "no protocol version in common: this node serves clients of version 0.5 and later");
     if (m.cluster != 0 && serve->node != 0 && m.cluster != serve->map.cluster) {
         say_supersedes(c);
         return serve_refuse(c, ERR_FOREIGN, "this node belongs to another cluster");
     }
-    err = refuse_if_too_old(c);
-    if (err != 0) return err;
     c->client = m.client;
     c->state = CONN_OPEN;
     tails_conn_begin(&c->tails, serve->tails, c->conn, m.client);

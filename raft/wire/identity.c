@@ -163,9 +163,8 @@ static int parse_placement(const json_t *object, struct identity *out, char *why
         return say(why, why_bytes, "map: replicas: expected a number from 3 to 7");
     out->replicas_count = (unsigned)count;
     out->placement.listed = rows != NULL;
-    if (rows != NULL && (out->level < LEVEL_PLACE || json_array_size(rows) != out->parts_count))
-        return say(why, why_bytes,
-                   "map: placed: requires cluster level 5 and one row for each partition");
+    if (rows != NULL && json_array_size(rows) != out->parts_count)
+        return say(why, why_bytes, "map: placed: expected one row for each partition");
     if (rows == NULL && out->nodes_count > REPLICAS_MAX)
         return say(why, why_bytes, "map: placed: required with more than 7 nodes");
     for (unsigned p = 0; p < out->parts_count; p++) {
@@ -204,7 +203,7 @@ static int parse_regions(const json_t *object, struct identity *out, char *why, 
     return 0;
 }
 
-/* A number, or above level 1 the same as text. */
+/* Text, or a number in the maps of 0.1. */
 static bool parse_version(const json_t *object, uint64_t *out)
 {
     const char *text = json_string_value(json_object_get(object, "version")), *allowed;
@@ -220,9 +219,9 @@ static bool parse_version(const json_t *object, uint64_t *out)
 /* Whoever does not know the level may know the rest in another form: nothing else is looked at. */
 static int parse_level(const json_t *object, struct identity *out, char *why, size_t why_bytes)
 {
-    json_int_t level = LEVEL_FIRST;
+    json_int_t level = 1;
     if (json_object_get(object, "level") != NULL &&
-        !parse_integer(object, "level", LEVEL_FIRST, UINT16_MAX, &level))
+        !parse_integer(object, "level", 1, UINT16_MAX, &level))
         return say(why, why_bytes, "map: level: expected a positive number");
     out->level = (unsigned)level;
     if (out->level <= LEVEL_MAX) return 0;
@@ -232,9 +231,10 @@ static int parse_level(const json_t *object, struct identity *out, char *why, si
 
 static int parse_object(const json_t *object, struct identity *out, char *why, size_t why_bytes)
 {
-    static const char *const known[] = {
-        "cluster", "level",   "version",  "partitions", "nodes", "incarnation",   "formed",
-        "node",    "retired", "replicas", "placed",     "lead",  "round_trip_ms", NULL};
+    static const char *const known[] = {"cluster",       "level",        "version", "partitions",
+                                        "nodes",         "incarnation",  "formed",  "node",
+                                        "retired",       "replicas",     "placed",  "lead",
+                                        "round_trip_ms", "upgrade_from", NULL};
     json_int_t parts, retired = 0;
     if (!json_is_object(object)) return say(why, why_bytes, "map: expected a JSON object");
     if (!parse_hex(object, "cluster", &out->cluster))
@@ -256,15 +256,7 @@ static int parse_object(const json_t *object, struct identity *out, char *why, s
     err = parse_regions(object, out, why, why_bytes);
     if (err == 0) err = parse_nodes(json_object_get(object, "nodes"), out, why, why_bytes);
     if (err != 0) return err;
-    if (out->level < LEVEL_SCALE && identity_exceeds_legacy_limits(out))
-        return say(why, why_bytes,
-                   "map: more than 7 nodes or 256 partitions require cluster level 9");
     return parse_placement(object, out, why, why_bytes);
-}
-
-size_t identity_map_bytes_max(unsigned level)
-{
-    return level >= LEVEL_SCALE ? IDENTITY_MAP_BYTES_MAX : LEGACY_MAP_BYTES_MAX;
 }
 
 int identity_parse_map(struct slice json, struct identity *out, char *why, size_t why_bytes)
@@ -289,7 +281,7 @@ static int parse_own(struct slice json, struct identity *out)
     int err = identity_parse_map(json, out, why, sizeof why);
     if (err != 0) return err;
     json_t *object = json_loadb(json.data, json.len, 0, NULL);
-    json_int_t node, incarnation;
+    json_int_t node, incarnation, from;
     const json_t *formed = json_object_get(object, "formed");
     bool good = parse_integer(object, "node", 1, IDENTITY_NODE_MAX, &node) &&
                 parse_integer(object, "incarnation", 1, UINT32_MAX, &incarnation) &&
@@ -298,12 +290,19 @@ static int parse_own(struct slice json, struct identity *out)
         out->node = (uint8_t)node;
         out->incarnation = (uint32_t)incarnation;
         out->formed = json_is_true(formed);
+        out->upgrading = parse_integer(object, "upgrade_from", 1, LEVEL_MAX, &from);
+        if (out->upgrading) out->level = (unsigned)from;
     }
     json_decref(object);
     return good ? 0 : ERR_INVAL;
 }
 
 /* ---- what a map says ---- */
+
+unsigned identity_level_needed(const struct identity *map)
+{
+    return level_is_unfinished(map->level) ? LEVEL_MAX : map->level;
+}
 
 struct identity_node *identity_find(const struct identity *map, uint8_t number)
 {
@@ -336,7 +335,7 @@ bool identity_follows(const struct identity *map, const struct identity *old)
     for (unsigned i = 0; i < map->nodes_count; i++) {
         const struct identity_node *is = &map->nodes[i];
         if (identity_find(old, is->number) != NULL) continue;
-        if (map->level < LEVEL_RESIZE || is->incarnation <= old->retired) return false;
+        if (is->incarnation <= old->retired) return false;
     }
     for (unsigned p = 0; p < map->parts_count; p++)
         if (!replicas_follow(map, old, p)) return false;
@@ -426,9 +425,7 @@ static json_t *map_json(const struct identity *identity)
     json_t *nodes = json_array();
     for (unsigned i = 0; i < identity->nodes_count; i++)
         json_array_append_new(nodes, node_json(&identity->nodes[i]));
-    json_t *version = identity->level > LEVEL_FIRST
-                          ? json_sprintf("%llu", (unsigned long long)identity->version)
-                          : json_integer((json_int_t)identity->version);
+    json_t *version = json_sprintf("%llu", (unsigned long long)identity->version);
     json_t *object = json_pack("{s:o, s:i, s:o, s:i, s:o}", "cluster", hex_json(identity->cluster),
                                "level", (int)identity->level, "version", version, "partitions",
                                (int)identity->parts_count, "nodes", nodes);
@@ -466,6 +463,10 @@ static void put_identity(const struct identity *identity, struct buf *out)
     json_object_set_new(object, "node", json_integer(identity->node));
     json_object_set_new(object, "incarnation", json_integer(identity->incarnation));
     json_object_set_new(object, "formed", json_boolean(identity->formed));
+    if (level_is_unfinished(identity->level)) {
+        json_object_set_new(object, "level", json_integer(identity_level_needed(identity)));
+        json_object_set_new(object, "upgrade_from", json_integer(identity->level));
+    }
     put_json(object, out);
 }
 
@@ -485,7 +486,7 @@ int identity_save(struct env *env, const char *dir, const struct identity *ident
     path_of(aside, dir, "identity.new");
     struct buf json = {0}, text = {0};
     put_identity(identity, &json);
-    int len = snprintf(line, sizeof line, "%s%u\n", first_word, identity->level);
+    int len = snprintf(line, sizeof line, "%s%u\n", first_word, identity_level_needed(identity));
     buf_put(&text, line, (size_t)len);
     buf_put(&text, json.data, json.len);
     len = snprintf(line, sizeof line, "\n%016llx\n", (unsigned long long)hash64(buf_bytes(&json)));
@@ -518,7 +519,7 @@ static uint64_t first_line(struct slice text, struct slice *rest)
     memcpy(number, (const char *)text.data + head, len - head);
     number[len - head] = '\0';
     *rest = (struct slice){end + 1, text.len - len - 1};
-    return option_number(number, LEVEL_FIRST, UINT16_MAX, &level, &allowed) == 0 ? level : 0;
+    return option_number(number, 1, UINT16_MAX, &level, &allowed) == 0 ? level : 0;
 }
 
 /* Parses what follows the first line, if its checksum is right. */
@@ -541,7 +542,7 @@ static int text_parse(struct slice text, struct identity *out, char *why, size_t
     snprintf(why, why_bytes, "%s", err_text(ERR_CORRUPT));
     if (level == 0) return ERR_CORRUPT;
     /* The first line has no checksum, so damage there must not look like a later version. */
-    if (body_parse(json, out)) return out->level == level ? 0 : ERR_CORRUPT;
+    if (body_parse(json, out)) return out->upgrading || out->level == level ? 0 : ERR_CORRUPT;
     if (level <= LEVEL_MAX) return ERR_CORRUPT;
     say_level(level, why, why_bytes);
     return ERR_VERSION;

@@ -9,17 +9,16 @@
  * whose disk was lost comes back as the next one (raft/client/client.h, client_replace), so that no
  * replica that may have forgotten votes under its old name.
  *
- * From LEVEL_RESIZE on a map may gain and lose nodes; client_resize needs LEVEL_PLACE for it. A
+ * A map may gain and lose nodes (client_resize). A
  * node that is to go is marked as leaving, and stays in the map until no partition has it as a
  * member. `retired` is the highest incarnation of all nodes that are gone, and a node that is added
  * begins above it: a raft id is never used twice, also when a number is.
  *
- * From LEVEL_PLACE on the map can list each partition's replicas (raft/wire/placement.h).
+ * The map can list each partition's replicas (raft/wire/placement.h).
  * `replicas` and `drained` are what the operator wants, for whoever plans the next change. So
- * are `group`, `lead` and `round_trip_ms`, which any level may have.
+ * are `group`, `lead` and `round_trip_ms`.
  *
- * From LEVEL_SCALE on a map may exceed the LEGACY_* limits. With more than REPLICAS_MAX nodes it
- * must list the replicas.
+ * With more than REPLICAS_MAX nodes, a map must list the replicas.
  *
  * Owns:   nothing. Thread: the loop's, before or beside other work; calls block.
  * Errors: ERR_CORRUPT, ERR_FOREIGN, ERR_VERSION, ERR_IO: why says what is wrong in one line.
@@ -35,10 +34,10 @@
  *          "node": 1, "incarnation": 1, "formed": true}
  *         A map that has formed is for members alone: it tells them where the others are now.
  *         level, version and incarnation are 1 when they are left out; folder is required from the
- *         second incarnation on; leaving and what follows it appear only when they are set. Above
- *         level 1 version is text ("7"): builds that know no levels refuse such a map, instead of
- *         passing it on without its level. Unknown fields of a map are kept, up to
- *         IDENTITY_OTHERS_BYTES. */
+ *         second incarnation on; leaving and what follows it appear only when they are set.
+ *         version is written as text ("7"), and also read as a number. During an unfinished
+ *         upgrade, the file has identity_level_needed as N and as "level", and the map's level as
+ *         "upgrade_from". Unknown fields of a map are kept, up to IDENTITY_OTHERS_BYTES. */
 #ifndef RAFT_WIRE_IDENTITY_H_
 #define RAFT_WIRE_IDENTITY_H_
 
@@ -48,7 +47,6 @@
 
 enum {
     IDENTITY_MAP_BYTES_MAX = 128 * 1024,
-    LEGACY_MAP_BYTES_MAX = 16 * 1024, /* Below LEVEL_SCALE. */
     IDENTITY_GROUP_MAX = 255,
     IDENTITY_LEAD_ZONES_MAX = REPLICAS_MAX,
     IDENTITY_ROUND_TRIP_MS_MAX = 2000,
@@ -83,6 +81,7 @@ struct identity {
     uint8_t node;                       /* Which of them this is. */
     uint32_t incarnation;               /* Of this folder, from 1. */
     bool formed;
+    bool upgrading; /* Set by identity_load if the file has `upgrade_from`. */
 };
 
 static inline bool identity_is_restored(uint64_t cluster)
@@ -90,13 +89,9 @@ static inline bool identity_is_restored(uint64_t cluster)
     return cluster % 2 == 0;
 }
 
-/* The largest map that all nodes of a cluster at this level accept. */
-size_t identity_map_bytes_max(unsigned level);
-/* Whether the cluster is too large for levels below LEVEL_SCALE and for clients of 0.1 and 0.2. */
-static inline bool identity_exceeds_legacy_limits(const struct identity *map)
-{
-    return map->nodes_count > LEGACY_NODES_MAX || map->parts_count > LEGACY_PARTITIONS_MAX;
-}
+/* The level that a node must support to join this cluster. During an unfinished upgrade it is
+ * LEVEL_MAX, because older releases would go by the map's level, and misread the data. */
+unsigned identity_level_needed(const struct identity *map);
 
 /* Raft ids: a node in one of its lives. */
 static inline uint64_t identity_raft_id(uint32_t incarnation, uint8_t node)

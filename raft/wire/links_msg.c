@@ -1,12 +1,10 @@
 /* raft/wire/links_msg.c -- see links_msg.h. */
 #include "raft/wire/links_msg.h"
 
-#include "log/base/level.h"
-
 void link_hello_encode(const struct link_hello *m, struct buf *out)
 {
     buf_u32(out, LINK_MAGIC);
-    buf_u16(out, m->level > LEVEL_FIRST ? 2 : 1);
+    buf_u16(out, LINK_VERSION);
     buf_u64(out, m->cluster);
     buf_u64(out, m->from);
     buf_u8(out, m->to);
@@ -14,10 +12,9 @@ void link_hello_encode(const struct link_hello *m, struct buf *out)
     buf_u64(out, m->boot);
     buf_u64(out, m->start);
     buf_u32(out, m->count);
-    if (m->level == LEVEL_FIRST) return;
     buf_u16(out, m->level);
     buf_u16(out, m->level_max);
-    if (m->level >= LEVEL_COPIES && m->met) buf_u8(out, 1);
+    if (m->met) buf_u8(out, 1);
 }
 
 int link_hello_decode(struct slice body, struct link_hello *m)
@@ -26,7 +23,7 @@ int link_hello_decode(struct slice body, struct link_hello *m)
     uint32_t magic = read_u32(&r);
     uint16_t version = read_u16(&r);
     if (r.failed) return ERR_CORRUPT;
-    if (magic != LINK_MAGIC || version < 1 || version > LINK_VERSION_MAX) return ERR_VERSION;
+    if (magic != LINK_MAGIC || version != LINK_VERSION) return ERR_VERSION;
     m->cluster = read_u64(&r);
     m->from = read_u64(&r);
     m->to = read_u8(&r);
@@ -35,9 +32,9 @@ int link_hello_decode(struct slice body, struct link_hello *m)
     m->boot = read_u64(&r);
     m->start = read_u64(&r);
     m->count = read_u32(&r);
-    m->level = version > 1 ? read_u16(&r) : LEVEL_FIRST;
-    m->level_max = version > 1 ? read_u16(&r) : 0;
-    m->met = m->level >= LEVEL_COPIES && reader_left(&r) > 0 && read_u8(&r) == 1;
+    m->level = read_u16(&r);
+    m->level_max = read_u16(&r);
+    m->met = reader_left(&r) > 0 && read_u8(&r) == 1;
     return !r.failed && class < LINK_CLASSES && m->from != 0 && m->level > 0 ? 0 : ERR_CORRUPT;
 }
 
@@ -95,18 +92,13 @@ void link_alive_encode(const struct link_alive *m, struct buf *out)
 int link_alive_decode(struct slice body, struct link_alive *m)
 {
     struct reader r = reader_of(body);
-    if (body.len == 0) {
-        *m = (struct link_alive){.level = LEVEL_FIRST};
-        return 0;
-    }
     m->level = read_u16(&r);
     m->boot = read_u64(&r);
     m->start = read_u64(&r);
     m->taken = read_u8(&r) != 0;
-    return r.failed || m->level < LEVEL_FIRST ? ERR_CORRUPT : 0;
+    return r.failed || m->level == 0 ? ERR_CORRUPT : 0;
 }
 
-/* Builds of level 1 print the words up to the first zero, and take no more than 256 bytes. */
 void link_refused_encode(const struct link_refused *m, struct buf *out)
 {
     buf_put(out, m->reason.data, m->reason.len);

@@ -3,7 +3,7 @@
  * Who connects says HELLO, and waits for WELCOME, REFUSED or, when a later incarnation took its
  * place, REPLACED; then it sends ITEMS, and hears ALIVE at once, and again now and then. Nothing
  * else comes back on a link: answers go on the link of the other direction.
- * From LEVEL_RESIZE on, a node that is not in the map of the one that it connects to gets MAP, that
+ * A node that is not in the map of the one that it connects to gets MAP, that
  * map as JSON (raft/wire/identity.h), and answers with its own; then the connection ends.
  *
  * Owns: nothing; decoded slices borrow from the frame's body. Thread: any.
@@ -28,11 +28,11 @@ enum link_frame {
 
 enum {
     LINK_MAGIC = 0x6b6e4c50,           /* "PLnk", little endian. */
-    LINK_VERSION_MAX = 2,              /* Of HELLO; all from 1 on are read. */
+    LINK_VERSION = 2,                  /* Of HELLO. */
     LINK_REASON_BYTES_MAX = 256,       /* Words of a refusal. */
     LINK_ITEM_HEAD_BYTES = 1 + 4,      /* u8 kind, u32 bytes. */
     LINK_ITEM_BYTES_MAX = 2560 * 1024, /* One entry of 1 MiB, or a manifest, and heads. */
-    /* From LEVEL_PIECES on. Items may come in pieces, with others between them: of kind
+    /* Items may come in pieces, with others between them: of kind
      * LINK_ITEM_PIECE all but the last one, whose kind is the item's | LINK_ITEM_LAST. */
     LINK_ITEM_PIECE = 0xff,
     LINK_ITEM_LAST = 0x80, /* Items have kinds below it. */
@@ -56,7 +56,7 @@ enum install_item {
 
 enum {
     INSTALL_CHUNK_BYTES = 256 * 1024, /* What a READ returns, except at the end. */
-    INSTALL_READS_MAX = 32,           /* Open READs of one delta; before LEVEL_SCALE, one. */
+    INSTALL_READS_MAX = 32,           /* Open READs of one delta. */
 };
 
 /* Programs that are no node have names above all raft ids. `client`: as in its hello. */
@@ -77,16 +77,14 @@ struct link_hello {
     uint64_t boot;      /* The batch that its log goes on with: never falls. */
     uint64_t start;     /* Drawn at each start: tells two of equal boot apart. */
     uint32_t count;     /* Grows with every connection of that start. */
-    uint16_t level;     /* Of the cluster, as `from` has it (log/base/level.h). */
-    uint16_t level_max; /* The highest that its build knows; 0: it does not say. */
-    bool met;           /* It takes part already. Sent from LEVEL_COPIES on. */
+    uint16_t level;     /* What `from` needs of its peers (identity_level_needed). */
+    uint16_t level_max; /* The highest that its build knows. */
+    bool met;           /* It takes part already. */
 };
-/* At level 1 in version 1, which says nothing of levels: builds that know none greet so, and take
- * nothing else. So above level 1 no such build gets anything from the others. */
 void link_hello_encode(const struct link_hello *m, struct buf *out);
 MUST_CHECK int link_hello_decode(struct slice body, struct link_hello *m);
 
-/* In place of HELLO, from LEVEL_RELAY on: the rest of this connection is a client's, in both
+/* In place of HELLO: the rest of this connection is a client's, in both
  * directions (WIRE_RELAY in raft/wire/wire.h). */
 struct link_relay {
     uint64_t cluster, from, start; /* The relaying node's, as in its HELLO. */
@@ -107,7 +105,7 @@ void link_welcome_encode(const struct link_welcome *m, struct buf *out);
 MUST_CHECK int link_welcome_decode(struct slice body, struct link_welcome *m);
 
 /* What the node that takes a connection says of itself: right behind WELCOME, then with each ALIVE.
- * Builds of level 1 send an empty body, and ignore ours: 1, 0, 0 then. */
+ */
 struct link_alive {
     uint16_t level;       /* The highest that its build knows (log/base/level.h). */
     uint64_t boot, start; /* As in its own HELLO. */
@@ -130,7 +128,7 @@ struct link_refused {
 void link_refused_encode(const struct link_refused *m, struct buf *out);
 MUST_CHECK int link_refused_decode(struct slice body, struct link_refused *m);
 
-/* The one item that links send themselves, to builds of level 2 and above: how far logs were seen
+/* The one item that links send themselves: how far logs were seen
  * (raft/node/seen.h). Rows of u64 raft id, u64 start, u64 batch. */
 enum { LINK_ITEM_PLACES = 0x7f, LINK_PLACE_BYTES = 3 * 8 };
 
@@ -143,8 +141,7 @@ enum {
     LINK_STATE_LOW = 1,     /* Its disk is nearly full. */
     LINK_STATE_STALLED = 2, /* Its disk does not answer. */
     LINK_STATES_UNWRITABLE = LINK_STATE_LOW | LINK_STATE_STALLED,
-    /* It takes entries, but would be a slow leader. Builds below level 7 treat any flag that they
-     * do not know as a stalled disk, so they do not hand leadership to it either. */
+    /* It takes entries, but would be a slow leader. */
     LINK_STATE_SLOW = 4,   /* A recent sync took long. */
     LINK_STATE_BEHIND = 8, /* A replica has yet to apply much of its log. */
 };

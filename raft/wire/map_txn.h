@@ -4,7 +4,7 @@
  * attribute `version`. The transaction is rejected unless the stored map has the preceding version.
  * A newly formed cluster has neither attribute yet.
  *
- * At LEVEL_SCALE and above, a map may be too long for one attribute. It then continues in `map.1`
+ * A map may be too long for one attribute. It then continues in `map.1`
  * to `map.7`. The map ends when a piece is missing or shorter than VALUE_BYTES_MAX.
  *
  * Thread: any. */

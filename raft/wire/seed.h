@@ -16,19 +16,19 @@
 #include "log/base/codec.h"
 
 enum seed_step {
-    /* Begin with partition `part` of `cluster`, which will have level `from`; what there is of it
-     * goes. */
+    /* Begin with partition `part` of `cluster`; what there is of it goes. `from` is the
+     * cluster's level, which only nodes of 0.5 use. */
     SEED_PART = 1,
     SEED_LINK,  /* Rows written after entry `from` come; bytes: facts_encode of their state. */
     SEED_BYTES, /* More of them. ERR_BUSY: not taken, the disk has enough for now. */
     SEED_TAKE,  /* That were all of these rows. */
     SEED_END,   /* That was all of this partition. With `from` 1 it may be empty. */
     SEED_WAIT,  /* How the last step ended; ERR_BUSY: it has not yet. */
-    /* From LEVEL_SCALE on. The new cluster has `from` partitions. bytes: a u16 for each partition
+    /* The new cluster has `from` partitions. bytes: a u16 for each partition
      * that gets its streams from this one, at most REPARTITION_TARGETS_MAX. */
     SEED_REPARTITION,
     /* As SEED_BYTES, with their offset in `from`, so that several may be in flight. ERR_BUSY also
-     * if earlier bytes were not taken. Nodes of version 0.2 and earlier answer ERR_CORRUPT. */
+     * if earlier bytes were not taken. */
     SEED_BYTES_AT,
     SEED_STEPS
 };

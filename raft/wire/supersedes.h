@@ -4,7 +4,7 @@
  * their source's list. Nodes of a listed cluster stop (raft/node/node_fence.c), and clients refuse
  * them (raft/client/choice.h).
  *
- * Thread: any. Format: the map's field "supersedes", from LEVEL_SUPERSEDE on. It never changes, so
+ * Thread: any. Format: the map's field "supersedes". It never changes, so
  * it travels among the map's other fields (identity.others). WIRE_SUPERSEDES has a u64 per id. */
 #ifndef RAFT_WIRE_SUPERSEDES_H_
 #define RAFT_WIRE_SUPERSEDES_H_

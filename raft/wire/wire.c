@@ -107,7 +107,7 @@ void wire_map_encode(const struct wire_map *m, struct buf *out)
         buf_u16(out, m->nodes[i].address.port);
         buf_slice(out, slice_str(m->nodes[i].address.host));
     }
-    if (m->level != 0) buf_varint(out, m->level);
+    buf_varint(out, m->level);
 }
 
 static void map_node_decode(struct reader *r, struct wire_node *node)
@@ -134,7 +134,7 @@ int wire_map_decode(struct slice body, struct wire_map *m)
         for (unsigned k = 0; k < i; k++)
             if (m->nodes[k].number == m->nodes[i].number) return ERR_CORRUPT;
     }
-    if (!r.failed && reader_left(&r) > 0) m->level = (unsigned)read_bounded(&r, UINT16_MAX);
+    m->level = (unsigned)read_bounded(&r, UINT16_MAX);
     return done(&r);
 }
 

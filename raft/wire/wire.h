@@ -33,8 +33,8 @@ enum wire_kind {
     WIRE_CHANGED,
     WIRE_ROWS, /* A node says in its status that it answers this one and the next. */
     WIRE_SEED,
-    WIRE_RELAY, /* In place of HELLO, from LEVEL_RELAY on. */
-    WIRE_CUT,   /* From LEVEL_CUT on. */
+    WIRE_RELAY, /* In place of HELLO. */
+    WIRE_CUT,
     /* Node to client. */
     WIRE_WELCOME = 32,
     WIRE_MAP,
@@ -53,10 +53,7 @@ enum wire_kind {
 
 enum {
     WIRE_MAGIC = 0x796c7250, /* "Prly", little endian. */
-    WIRE_VERSION_MIN = 1,    /* What this build speaks. */
-    WIRE_VERSION_LEVEL = 2,  /* The map includes the cluster's level. */
-    WIRE_VERSION_SCALE = 3,  /* Maps may exceed the LEGACY_* limits. */
-    WIRE_VERSION_FENCE = 4,  /* Nodes may send SUPERSEDES. */
+    WIRE_VERSION_MIN = 4,    /* The protocol of version 0.5. */
     WIRE_VERSION_MAX = 4,
     WIRE_HEADS_STREAMS_MAX = 4096,       /* As client.h says. */
     WIRE_SIGNAL_BYTES_MAX = 4096,        /* One signal's or one session's payload. */
@@ -106,7 +103,7 @@ struct wire_map {
     uint64_t version;     /* The larger one is the newer one. */
     unsigned parts_count; /* 1 .. PARTITIONS_MAX. */
     unsigned nodes_count; /* 1 .. NODES_MAX. */
-    unsigned level;       /* log/base/level.h; 0: not told. */
+    unsigned level;       /* log/base/level.h. */
     struct wire_node {
         uint8_t number;             /* From 1. */
         struct env_address address; /* For clients. */

@@ -254,14 +254,10 @@ static void emit_replies(void)
 
 static void emit_links(void)
 {
-    /* The HELLO message is shorter at cluster level 1. */
-    for (uint16_t level = 1; level <= 2; level++) {
-        link_hello_encode(
-            &(struct link_hello){
-                .cluster = 1, .from = 257, .to = 2, .level = level, .level_max = level},
-            &out);
-        emit("links", NO_SELECTOR);
-    }
+    link_hello_encode(
+        &(struct link_hello){.cluster = 1, .from = 257, .to = 2, .level = 14, .level_max = 15},
+        &out);
+    emit("links", NO_SELECTOR);
     link_alive_encode(&(struct link_alive){2, 1, 1, true}, &out);
     emit("links", NO_SELECTOR);
     link_items_begin(&(struct link_state){1, LINK_STATE_LOW}, &out);

@@ -596,7 +596,6 @@ Test(apply, tags_beyond_those_stored_by_name_are_indexed_and_found)
     cr_expect_eq(txn_encode(&txn, &bytes), ERR_TOO_BIG);
     record.tags_count = COUNT;
     cr_assert_eq(txn_encode(&txn, &bytes), 0);
-    cr_expect_eq(txn_peek_level(buf_bytes(&bytes)), LEVEL_HASHED_TAGS);
     buf_free(&bytes);
     cr_assert_eq(run(&txn).status, 0);
 

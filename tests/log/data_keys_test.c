@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "jepsen/sim/world.h"
-#include "log/base/level.h"
 #include "log/crypt/data_file.h"
 #include "tests/lib/test_keys.h"
 
@@ -87,13 +86,11 @@ Test(data_keys, a_bad_file_is_refused_with_its_line_but_without_its_secret)
     buf_free(&many);
 }
 
-Test(data_keys, nothing_is_encrypted_after_none_or_below_the_level)
+Test(data_keys, nothing_is_encrypted_after_none)
 {
-    const unsigned low = LEVEL_DATA_KEYS - 1, enough = LEVEL_DATA_KEYS;
-    cr_expect_eq(data_keys_writing(&keys, &enough), test_key_id('a'));
-    cr_expect_eq(data_keys_writing(&keys, &low), KEY_ID_PLAIN);
+    cr_expect_eq(data_keys_writing(&keys), test_key_id('a'));
     keys = test_keys("-a");
-    cr_expect_eq(data_keys_writing(&keys, &enough), KEY_ID_PLAIN);
+    cr_expect_eq(data_keys_writing(&keys), KEY_ID_PLAIN);
     cr_expect_not_null(data_keys_find(&keys, test_key_id('a')));
 }
 

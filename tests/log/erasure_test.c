@@ -11,7 +11,6 @@
 
 #include "jepsen/sim/splitmix.h"
 #include "jepsen/sim/storage/bucket.h"
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/store/manifest.h"
 #include "tests/lib/soak.h"
@@ -344,14 +343,22 @@ Test(erasure, a_repaired_run_is_searched_for_records_newer_than_its_position)
     cr_expect_eq(left_after(payload_ahead_of_its_run, "erased_by_age"), 1);
 }
 
+/* Rewrite the manifest as version 0.2 did, and restart. */
+static void manifest_make_old(void)
+{
+    struct manifest manifest;
+    cr_assert_eq(manifest_read(ours->env, "/data/store", &manifest), 0);
+    manifest.erased.exact = false;
+    cr_assert_eq(manifest_write(ours->env, "/data/store", &manifest), 0);
+    manifest_free(&manifest);
+    rig_crash(ours, SIM_KILL);
+}
+
 /* Simulate an older version that missed an erased payload, but recorded in the manifest that none
  * was left. Returns the number of erased payloads left after an upgrade. */
 static unsigned left_after_upgrade(const char *mutant)
 {
-    unsigned level = LEVEL_RESCAN - 1;
     begin(1);
-    ours->level = &level;
-    rig_crash(ours, SIM_KILL);
     mutant_plant("erased_first_only");
     payload_in_two_runs();
     cr_assert_eq(erased_left(ours), 1);
@@ -359,7 +366,7 @@ static unsigned left_after_upgrade(const char *mutant)
     checkpoint(ours);
     mutant_plant(mutant);
     rig_crash(ours, SIM_KILL);
-    level = LEVEL_RESCAN;
+    manifest_make_old();
     (void)!store_merge(ours->store, 0);
     cr_expect_leq(stats_of(ours).erased_ms, 13 * HOUR_MS, "the upgrade raises no alert");
     unsigned count = erased_left(ours);

@@ -41,7 +41,8 @@ static void outcome_expect(const struct producer_outcome *got, const struct prod
     cr_expect_eq(got->failed, want->failed);
 }
 
-/* A row from below LEVEL_SALTS loses its hashes with the next number, and never gets one again. */
+/* A row from an entry of version 1 loses its hashes with the next number, and never gets one again.
+ */
 Test(row, a_producers_hashes_go_and_the_outcomes_stay)
 {
     enum { NUMBERS = 3 * PRODUCER_OUTCOMES_MAX };

@@ -3,7 +3,7 @@
  *
  * Method: all that is known of a partition beside the erased payload, its seeds and its salts is
  * put together with the right guess, in every form that a store keeps, and searched on the disk.
- * Entries from below LEVEL_SALTS show that the search finds them. */
+ * Entries of version 1 show that the search finds them. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 

@@ -4,7 +4,6 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
-#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "log/crypt/data_file.h"
 #include "tests/lib/test_keys.h"
@@ -144,16 +143,13 @@ Test(store_keys, compaction_turns_encryption_on_rotates_it_and_turns_it_off)
     }
 }
 
-Test(store_keys, rotation_waits_for_the_level_and_for_room)
+Test(store_keys, rotation_waits_for_room)
 {
-    static unsigned level = LEVEL_DATA_KEYS - 1;
     struct store_stats stats;
-    rig.level = &level;
-    rig.keys = test_keys("a");
-    rig_crash(&rig, SIM_KILL);
     fill(&rig);
     compact(UINT64_MAX);
-    level = LEVEL_DATA_KEYS;
+    rig.keys = test_keys("a");
+    rig_crash(&rig, SIM_KILL);
     compact(sizeof(payload));
     store_stats(rig.store, &stats);
     cr_expect(stats.no_room);

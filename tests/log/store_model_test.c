@@ -30,7 +30,7 @@ struct play {
     int64_t times[RIG_ENTRIES_MAX + 1]; /* Each entry's. */
     uint8_t seeds[RIG_ENTRIES_MAX + 1][SALT_BYTES];
     bool seeded[RIG_ENTRIES_MAX + 1];
-    index_t raised; /* Entries up to here are as below LEVEL_SALTS, and a few of the next ones. */
+    index_t raised;      /* Entries up to here are of version 1, and a few of the next ones. */
     struct buf last_txn; /* That was drawn. */
     int64_t time_ms;
     bool checkpointing;

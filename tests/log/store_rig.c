@@ -17,7 +17,6 @@ static void rig_boot(void *arg, struct env *env)
                                   .part = 3,
                                   .owner = rig->owner,
                                   .budget = rig->shares != NULL ? rig->shares : &rig->budget,
-                                  .level = rig->level,
                                   .bucket = rig->bucket,
                                   .keys = &rig->keys,
                                   .pace = rig->pace};

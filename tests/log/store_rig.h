@@ -24,9 +24,8 @@ struct rig {
     void *arg;
     index_t applying;           /* The entry that `applied` is called for. */
     struct rig_ahead *ahead;    /* Fetched and not applied, in order. */
-    const unsigned *level;      /* Given to store_open, from the next start on; NULL: the newest. */
     struct data_keys keys;      /* The store borrows it, so a change takes effect at once. */
-    bool unsalted;              /* rig_txn writes entries as below LEVEL_SALTS. */
+    bool unsalted;              /* rig_txn writes entries of version 1. */
     bool streams_deltas;        /* Other rigs get its deltas from store_delta_stream. */
     struct cold_bucket *bucket; /* Given to store_open, from the next start on; may be NULL. */
     unsigned pace;              /* Given to store_open, from the next start on. */
@@ -55,7 +54,7 @@ void rig_apply(struct rig *rig, struct slice entry);
  * and applies the entries. */
 void rig_push(struct rig *rig, struct slice entry);
 bool rig_pop(struct rig *rig); /* False: nothing was pushed. */
-/* Close an entry as a leader does from LEVEL_SALTS on; out: appended to. Its seed follows from its
+/* Close an entry as a leader does; out: appended to. Its seed follows from its
  * index: rigs that apply the same come to the same. */
 void rig_close_entry(struct rig *rig, struct entry *entry, int64_t time_ms, struct buf *out);
 /* One transaction as an entry of its own, at time_ms. */

@@ -4,8 +4,6 @@
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
-#include "log/base/level.h"
-
 static struct buf buf;
 static void tear_down(void)
 {
@@ -110,36 +108,32 @@ Test(txn, peeking_finds_the_stream_alone)
     cr_expect_eq(txn_peek_stream((struct slice){"\0\0", 2}, &stream), ERR_CORRUPT);
 }
 
-/* Its first byte says so: those who do not know a part need not find it. */
-Test(txn, peeking_tells_the_level_that_it_needs)
+Test(txn, the_first_byte_must_match_the_optional_parts)
 {
     static const struct txn_check differs = {.kind = TXN_IF_DIFFERS, .key = {"k", 1}};
     static const struct txn_set keeps = {.key = {"k", 1}, .flags = TXN_SET_KEEP};
     static const struct txn_record listed = {.flags = RECORD_LISTED, .ref = 1};
     static const struct txn_advance current = {
         .key = {"k", 1}, .flags = TXN_ADVANCE_WRITTEN | TXN_ADVANCE_IF_CURRENT};
-    const struct {
-        struct txn txn;
-        unsigned level;
-    } rows[] = {
-        {{.stream = {"s", 1}}, LEVEL_FIRST},
-        {{.stream = {"s", 1}, .trim = 5}, LEVEL_TRIM},
-        {{.stream = {"s", 1}, .trim = 5, .forget = 7}, LEVEL_FORGET},
-        {{.stream = {"s", 1}, .dependents_max = 1}, LEVEL_DEPENDENTS},
-        {{.stream = {"s", 1}, .trim = 5, .forget_producers = 7}, LEVEL_KEY_EXPIRY},
-        {{.stream = {"s", 1}, .dependents_max = 1, .keep_digest = true}, LEVEL_KEY_EXPIRY},
-        {{.stream = {"s", 1}, .keep_digest = true, .packed = true}, LEVEL_PACKED},
-        {{.stream = {"s", 1}, .advances = &current, .advances_count = 1}, LEVEL_SEEN_RANGES},
-        {{.stream = {"s", 1}, .sets = &keeps, .sets_count = 1}, LEVEL_STAMPS},
-        {{.stream = {"s", 1}, .checks = &differs, .checks_count = 1}, LEVEL_DIFFERS},
-        {{.stream = {"s", 1}, .records = &listed, .records_count = 1}, LEVEL_LISTS},
-        {{.stream = {"s", 1}, .trim = 5, .records = &listed, .records_count = 1}, LEVEL_LISTS},
+    const struct txn rows[] = {
+        {.stream = {"s", 1}},
+        {.stream = {"s", 1}, .trim = 5},
+        {.stream = {"s", 1}, .trim = 5, .forget = 7},
+        {.stream = {"s", 1}, .dependents_max = 1},
+        {.stream = {"s", 1}, .trim = 5, .forget_producers = 7},
+        {.stream = {"s", 1}, .dependents_max = 1, .keep_digest = true},
+        {.stream = {"s", 1}, .keep_digest = true, .packed = true},
+        {.stream = {"s", 1}, .advances = &current, .advances_count = 1},
+        {.stream = {"s", 1}, .sets = &keeps, .sets_count = 1},
+        {.stream = {"s", 1}, .checks = &differs, .checks_count = 1},
+        {.stream = {"s", 1}, .records = &listed, .records_count = 1},
+        {.stream = {"s", 1}, .trim = 5, .records = &listed, .records_count = 1},
     };
     for (size_t i = 0; i < ARRAY_COUNT(rows); i++) {
         struct txn out;
         buf.len = 0;
-        cr_assert_eq(txn_encode(&rows[i].txn, &buf), 0);
-        cr_expect_eq(txn_peek_level(buf_bytes(&buf)), rows[i].level, "row %zu", i);
+        cr_assert_eq(txn_encode(&rows[i], &buf), 0);
+        cr_expect_eq(txn_peek_packed(buf_bytes(&buf)), rows[i].packed, "row %zu", i);
         buf.data[0] ^= 24;
         cr_expect_eq(txn_decode(buf_bytes(&buf), &out), ERR_CORRUPT, "row %zu", i);
     }
@@ -153,7 +147,6 @@ Test(txn, keys_must_cover_exactly_the_records)
         .stream = {"s", 1}, .records = three, .records_count = 3, .keys = keys, .keys_count = 2};
     for (; keys[1].records_count <= 3; keys[1].records_count++)
         cr_expect_eq(txn_encode(&txn, &buf), keys[1].records_count == 2 ? 0 : ERR_INVAL);
-    cr_expect_eq(txn_peek_level(buf_bytes(&buf)), LEVEL_KEY_EXPIRY);
     buf.data[buf.len - 1]++;
     cr_expect_eq(txn_decode(buf_bytes(&buf), &txn), ERR_INVAL);
 }

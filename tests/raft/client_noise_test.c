@@ -22,7 +22,7 @@ static void noise_received(struct env_conn *conn, void *arg, struct slice bytes)
         noise[i] = (uint8_t)env_random(env);
     if (greets) {
         size_t at = frame_begin(out, WIRE_WELCOME);
-        wire_welcome_encode(&(struct wire_welcome){1, 9, 77}, out);
+        wire_welcome_encode(&(struct wire_welcome){WIRE_VERSION_MAX, 9, 77}, out);
         frame_end(out, at);
     }
     frame_put(out, (uint8_t)(kind++ % 256), (struct slice){noise, env_random_below(env, 64)});

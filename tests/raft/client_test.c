@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "raft/client/client_impl.h"
 #include "raft/wire/wire.h"
 #include "tests/raft/served.h"
@@ -355,7 +354,6 @@ Test(client, a_producer_that_is_forgotten_within_a_pipeline_gets_a_gap)
     const char *stream = stream_of(0);
     struct txn txn = {.stream = slice_str(stream), .forget_producers = INT64_MAX};
     struct one forget = {.req = {.txn = &txn, .done = one_done}};
-    served.client->map.level = LEVEL_KEY_EXPIRY;
     send(&one, stream, "alice/1", 1, "one", 0);
     wait_for(&one);
     send(&one, stream, "alice/1", 1, "one", 0);
@@ -665,19 +663,6 @@ static void ask(struct read *read, const char *stream, enum store_query_kind kin
 {
     begin(read, stream, kind, deadline_ms);
     cr_assert(world_run_until(served.world, read_ended, read, 60 * 1000000ull));
-}
-
-/* These nodes have a level that is too low for the query. */
-Test(client, a_request_is_refused_for_its_level_only_once_the_level_is_known)
-{
-    struct read read;
-    served_cut(&served, 1, true);
-    ask(&read, "c/1", STORE_PIECES, 400);
-    cr_expect_eq(read.err, ERR_NO_LEADER, "%s", err_name(read.err));
-    served_cut(&served, 1, false);
-    ask(&read, "c/1", STORE_PIECES, 0);
-    cr_expect_eq(read.err, ERR_LEVEL, "%s", err_name(read.err));
-    cr_expect_eq(served.client->calls.sends, 0);
 }
 
 Test(client, a_read_gives_records_and_head)

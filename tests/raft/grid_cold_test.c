@@ -187,9 +187,9 @@ static void erase(seq_t seq)
 
 /* ---- the cluster ---- */
 
-static void set_up_with(bool has_bucket, unsigned level)
+static void set_up_with(bool has_bucket)
 {
-    grid_set_up_with(&grid, &(struct grid_options){.level = level,
+    grid_set_up_with(&grid, &(struct grid_options){.level = LEVEL_MAX,
                                                    .seed = 1,
                                                    .nodes_count = 3,
                                                    .memory_bytes = MEMORY,
@@ -199,7 +199,7 @@ static void set_up_with(bool has_bucket, unsigned level)
 
 static void set_up_cold(void)
 {
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     rule("1");
     EVENTUALLY(5, cold_of(CHAT) == COLD);
 }
@@ -268,7 +268,7 @@ static void hours_pass(unsigned hours)
 
 Test(grid_cold, old_pieces_of_the_streams_of_a_rule_move_and_can_be_recalled)
 {
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     append("u/1", 1, RECORDS);
     hours_pass(2);
     append(CHAT, RECORDS + 1, 400);
@@ -292,7 +292,7 @@ Test(grid_cold, old_pieces_of_the_streams_of_a_rule_move_and_can_be_recalled)
 Test(grid_cold, imported_records_are_as_old_as_their_original_times)
 {
     struct buf times = {0};
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     keep_time_put(&times, &(struct keep_time){0}, (struct keep_time){150, 1000});
     attribute_set(CHAT, KEEP_TIMES, buf_bytes(&times));
     rule("3600000");
@@ -307,7 +307,7 @@ Test(grid_cold, imported_records_are_as_old_as_their_original_times)
 Test(grid_cold, streams_share_objects_and_continue_across_them)
 {
     char stream[16];
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     for (unsigned i = 10; i < 30; i++) {
         snprintf(stream, sizeof(stream), "g/%u", i);
         append(stream, 1, 80);
@@ -322,18 +322,6 @@ Test(grid_cold, streams_share_objects_and_continue_across_them)
     for (size_t i = 0; i < grid.bucket.versions_count; i++)
         cr_expect_lt(grid.bucket.versions[i].bytes.len, MEMORY / 16 + 64 * 700);
     expect_history("g/large", 470, 0);
-    tear_down();
-}
-
-Test(grid_cold, nothing_moves_until_the_level_is_raised)
-{
-    set_up_with(true, LEVEL_COLD - 1);
-    rule("1");
-    world_run_for(grid.world, 3 * SECOND_US);
-    cr_expect_eq(grid.bucket.counts.puts, 0);
-    EVENTUALLY(20, grid_raised(&grid));
-    grid_client_renew(&grid);
-    EVENTUALLY(5, grid.bucket.counts.puts > 0);
     tear_down();
 }
 
@@ -356,7 +344,7 @@ Test(grid_cold, clients_cannot_move_records)
 
 Test(grid_cold, an_object_that_the_bucket_altered_is_not_committed)
 {
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     grid.bucket.faults.altered_put_percent = 100;
     rule("1");
     EVENTUALLY(5, status_contains(leader(), "error", "different bytes"));
@@ -370,7 +358,7 @@ Test(grid_cold, an_object_that_the_bucket_altered_is_not_committed)
 
 Test(grid_cold, a_new_leader_takes_over_a_move_whose_upload_was_never_answered)
 {
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     grid.bucket.faults.lost_percent = 100;
     rule("1");
     EVENTUALLY(5, grid.bucket.counts.puts > 0);
@@ -432,7 +420,7 @@ Test(grid_cold, a_move_continues_when_its_replica_goes_to_another_node)
  * cold history rule. They must read the rule from their runs. */
 Test(grid_cold, a_rule_is_followed_after_all_nodes_restart)
 {
-    set_up_with(false, LEVEL_MAX);
+    set_up_with(false);
     rule("1");
     EVENTUALLY(5, status_contains(leader(), "error", "cold-bucket is not set"));
     settle();
@@ -449,7 +437,7 @@ Test(grid_cold, a_rule_is_followed_after_all_nodes_restart)
 Test(grid_cold, a_leader_with_a_different_bucket_moves_nothing_and_says_why)
 {
     struct sim_bucket other;
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     EVENTUALLY(60, grid_balanced(&grid));
     unsigned odd = leader();
     sim_bucket_init(&other, grid.world, 2);
@@ -529,7 +517,7 @@ Test(grid_cold, a_move_that_cannot_commit_on_full_disks_says_so_and_finishes_lat
     static const uint8_t zeros[4096];
     struct txn_record record = {.payload = {zeros, sizeof(zeros)}};
     struct txn filler = {.stream = slice_str(CHAT), .records = &record, .records_count = 1};
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     EVENTUALLY(60, grid_balanced(&grid));
     grid.bucket.faults.refuses = true;
     rule("1");
@@ -549,7 +537,7 @@ Test(grid_cold, a_move_that_cannot_commit_on_full_disks_says_so_and_finishes_lat
  * the clock, so that the hourly erasure pass uploads the piece again. */
 Test(grid_cold, a_recall_finishes_after_a_rewrite_has_set_it_back)
 {
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     payload_bytes = 42000;
     append("g/large", 1, 2 * COLD_PIECE_RECORDS);
     payload_bytes = 24;
@@ -768,7 +756,7 @@ static seq_t first_of_chat(void)
 
 Test(grid_cold, retention_trims_whole_pieces_without_the_bucket_and_exactly_with_it)
 {
-    set_up_with(true, LEVEL_MAX);
+    set_up_with(true);
     hours_pass(4);
     append(CHAT, RECORDS + 1, 400);
     rule("1");

@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "log/store/run_stream.h"
 #include "log/stream/row.h"
@@ -219,10 +218,10 @@ static bool is_balanced(void *arg)
     return grid_balanced(arg);
 }
 
-static void set_up(unsigned level, uint64_t seed, size_t memory_bytes)
+static void set_up(uint64_t seed, size_t memory_bytes)
 {
     struct env_address addresses[NODES];
-    grid_set_up_at(&grid, level, seed, NODES, memory_bytes);
+    grid_set_up(&grid, seed, NODES, memory_bytes);
     cr_assert(world_run_until(grid.world, is_balanced, &grid, 60 * SECOND_US));
     for (unsigned i = 0; i < 100; i++) {
         char name[sizeof(streams[0])];
@@ -293,7 +292,7 @@ static void fault_inject(void *arg)
 static void run_with_faults(uint64_t seed)
 {
     unsigned cuts_count = 0, failed_count = 0;
-    set_up(LEVEL_MAX, seed, MEMORY);
+    set_up(seed, MEMORY);
     chains_start(seed % 2 == 0 ? CHAINS : 1, seed % 2 == 0 ? 4 : 40);
     fault_inject(NULL);
     while (cuts_count < 60 || failed_count < 10 || chains[0].acknowledged < 100) {
@@ -340,7 +339,7 @@ static struct store_stats stats_sum(void)
 
 Test(grid_cut, cuts_under_load_succeed_without_checkpoints_or_long_delays)
 {
-    set_up(LEVEL_MAX, 1, 256 * MEMORY);
+    set_up(1, 256 * MEMORY);
     chains_start(CHAINS, 1);
     await_writes(10);
     struct store_stats before = stats_sum();
@@ -363,7 +362,7 @@ static bool is_holding(void *backup)
 Test(grid_cut, writes_continue_if_the_operator_vanishes_during_the_hold)
 {
     struct backup *backup = &backups[0];
-    set_up(LEVEL_MAX, 1, 64 * MEMORY);
+    set_up(1, 64 * MEMORY);
     chains_start(1, 1);
     await_writes(10);
     cut_begin(backup);
@@ -391,7 +390,7 @@ static void write_past_the_hold(void *script)
 Test(grid_cut, a_hold_that_ends_early_yields_no_cut)
 {
     part_t script[] = {0, 1};
-    set_up(LEVEL_MAX, 1, 64 * MEMORY);
+    set_up(1, 64 * MEMORY);
     cr_assert_neq(leader_of(0), leader_of(1));
     cr_assert(back_up(&backups[0]));
     link_delay(backups[0].sim, grid.nodes[leader_of(1)].sim, 80 * MS_US);
@@ -422,7 +421,7 @@ static bool first_leads_all(void *arg)
 Test(grid_cut, a_deposed_leader_yields_no_cut)
 {
     struct backup *backup = &backups[0];
-    set_up(LEVEL_MAX, 1, 64 * MEMORY);
+    set_up(1, 64 * MEMORY);
     struct sim_node *deposed = grid.nodes[0].sim;
     cr_assert(world_run_until(grid.world, first_leads_all, NULL, 10 * SECOND_US));
     world_run_for(grid.world, 10 * MS_US);
@@ -443,7 +442,7 @@ Test(grid_cut, a_deposed_leader_yields_no_cut)
 
 Test(grid_cut, pins_expire)
 {
-    set_up(LEVEL_MAX, 1, 64 * MEMORY);
+    set_up(1, 64 * MEMORY);
     cr_assert_eq(cut_take(&backups[0]), 0);
     world_run_for(grid.world, (CUT_PIN_MS - 1000) * MS_US);
     cr_expect_eq(pin_fetch(&backups[0], 0, &backups[0].contents), 0);
@@ -482,7 +481,7 @@ static void write_kib(unsigned kib)
 Test(grid_cut, a_pin_that_retains_too_much_memory_is_released)
 {
     struct backup *backup = &backups[0];
-    set_up(LEVEL_MAX, 1, MEMORY);
+    set_up(1, MEMORY);
     write_kib(200);
     cr_assert_eq(cut_take(backup), 0);
     write_kib(1);
@@ -501,7 +500,7 @@ static uint64_t compactions_count(void)
 
 Test(grid_cut, a_full_disk_releases_pinned_runs_but_allows_new_cuts)
 {
-    set_up(LEVEL_MAX, 1, MEMORY);
+    set_up(1, MEMORY);
     write_kib(1);
     part_checkpoint(grid_part(&grid, leader_of(0), 0));
     world_run_for(grid.world, SECOND_US);
@@ -518,12 +517,5 @@ Test(grid_cut, a_full_disk_releases_pinned_runs_but_allows_new_cuts)
     world_run_for(grid.world, SECOND_US);
     cr_expect_eq(pin_fetch(&backups[1], 0, &backups[1].contents), ERR_NOT_FOUND);
     cr_expect(back_up(&backups[1]));
-    tear_down();
-}
-
-Test(grid_cut, older_levels_have_no_cuts)
-{
-    set_up(LEVEL_CUT - 1, 1, MEMORY);
-    cr_expect_eq(cut_take(&backups[0]), ERR_LEVEL);
     tear_down();
 }

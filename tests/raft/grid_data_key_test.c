@@ -10,13 +10,13 @@
 
 static char why[1024];
 
-static void begin(unsigned level, const char *letters)
+static void begin(const char *letters)
 {
     const struct data_keys keys[] = {test_keys(letters), test_keys(letters), test_keys(letters)};
     grid_set_up_with(
         &grid,
         &(struct grid_options){
-            .level = level, .seed = 1, .nodes_count = 3, .memory_bytes = MEMORY, .keys = keys});
+            .level = LEVEL_MAX, .seed = 1, .nodes_count = 3, .memory_bytes = MEMORY, .keys = keys});
     writer_start("secret-names", 40);
     writer_wait();
     settle();
@@ -88,7 +88,7 @@ static bool status_has(const char *text)
 Test(grid_data_key, an_idle_node_encrypts_its_files_and_a_busy_one_rotates_its_key)
 {
     char unused[64];
-    begin(LEVEL_MAX, "");
+    begin("");
     cr_assert(reveals());
     cr_assert_eq(reload("a"), 0);
     cr_expect_not(status_has("parley_logd_data_key_stale_bytes 0"));
@@ -111,7 +111,7 @@ Test(grid_data_key, an_idle_node_encrypts_its_files_and_a_busy_one_rotates_its_k
 
 Test(grid_data_key, a_reload_without_a_key_in_use_is_refused)
 {
-    begin(LEVEL_MAX, "a");
+    begin("a");
     cr_expect_not(reveals());
     cr_expect_eq(bytes_under('-'), 0);
     cr_expect_eq(reload("b"), ERR_DATA_KEY);
@@ -125,19 +125,6 @@ Test(grid_data_key, a_reload_without_a_key_in_use_is_refused)
     cr_expect_eq(reload(""), 0);
     restart("");
     settle();
-}
-
-Test(grid_data_key, nothing_is_encrypted_until_the_level_is_raised)
-{
-    begin(LEVEL_DATA_KEYS - 1, "a");
-    cr_expect(status_has("\"active\":false"));
-    restart("");
-    cr_assert_not_null(grid.nodes[0].node, "%s", grid.nodes[0].why);
-    cr_assert_eq(reload("a"), 0);
-    for (int i = 0; i < 100 && !grid_raised(&grid); i++)
-        world_run_for(grid.world, SECOND_US / 10);
-    wait_until_unused('-');
-    cr_expect_not(reveals());
 }
 
 static bool log_is_rotated(void *arg)
@@ -168,7 +155,7 @@ static void expect_refused(const char *letters, const char *file)
 Test(grid_data_key, a_start_without_either_key_changes_nothing)
 {
     struct env_file *file;
-    begin(LEVEL_MAX, "a");
+    begin("a");
     for (part_t part = 0; part < GRID_PARTS; part++)
         part_checkpoint(grid_part(&grid, 0, part));
     world_run_for(grid.world, SECOND_US);
@@ -202,7 +189,7 @@ Test(grid_data_key, a_read_error_in_one_partition_does_not_hide_the_others_from_
 {
     struct offline offline;
     struct store_inspect look;
-    begin(LEVEL_MAX, "a");
+    begin("a");
     grid_crash(&grid, 0, SIM_KILL);
     struct env *env = sim_node_env(grid.nodes[0].sim);
     real_ops = env->ops;

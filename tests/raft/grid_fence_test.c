@@ -55,7 +55,7 @@ static nodes_t fenced(void)
 {
     nodes_t nodes = 0;
     for (unsigned i = 0; i < GRID_MACHINES; i++)
-        if (view_of(i).fence.successor == NEW) nodes |= nodes_one(i);
+        if (view_of(i).successor == NEW) nodes |= nodes_one(i);
     return nodes;
 }
 
@@ -194,7 +194,7 @@ Test(grid_fence, a_minority_remembers_and_later_stops_a_majority_without_the_suc
 
 Test(grid_fence, neither_the_successors_number_nor_the_old_level_matters)
 {
-    lose_cluster(1, LEVEL_FIRST, 3);
+    lose_cluster(1, LEVEL_FLOOR, 3);
     grid.nodes[0].number = 9;
     rebuild_on(N1, OLD);
     start(N2 | N3);
@@ -225,32 +225,6 @@ Test(grid_fence, the_successor_of_another_cluster_stops_nothing)
     start(N2 | N3);
     cr_expect(old_leads_within_ms(5000));
     cr_expect_eq(fenced(), 0);
-    grid_tear_down(&grid);
-}
-
-static bool reports_running_node(void)
-{
-    struct buf status = {0};
-    struct node_view view = view_of(0);
-    status_json(&view, &status);
-    buf_u8(&status, 0);
-    bool found = strstr((const char *)status.data, "node 2 of the superseded cluster") != NULL;
-    buf_free(&status);
-    return found;
-}
-
-Test(grid_fence, the_successor_reports_only_nodes_that_are_too_old_to_stop)
-{
-    const struct link_hello hello = {.cluster = OLD, .from = 258, .level_max = LEVEL_HOLDS};
-    lose_cluster(1, LEVEL_HOLDS, 3);
-    rebuild_on(N1, OLD);
-    start(N2);
-    run_s(1);
-    cr_expect_not(reports_running_node());
-    cr_expect_eq(fence_check_caller(grid.nodes[0].node, &hello).cluster, NEW);
-    cr_expect(reports_running_node());
-    run_s(31);
-    cr_expect_not(reports_running_node());
     grid_tear_down(&grid);
 }
 

@@ -237,12 +237,11 @@ static bool all_are_raised(void *arg)
     return grid_raised(&grid) && grid_settled(&grid);
 }
 
-/* It comes back with a greeting that the others do not take any more, and they tell it. */
 Test(grid_level, a_node_that_was_down_hears_of_the_new_level, .timeout = 60)
 {
-    grid_set_up_at(&grid, LEVEL_FIRST, 6, 3, 1024 * 1024);
+    grid_set_up_at(&grid, LEVEL_FLOOR, 6, 3, 1024 * 1024);
     json_t *status = status_of(0);
-    cr_expect_eq(json_integer_value(json_object_get(status, "level")), LEVEL_FIRST);
+    cr_expect_eq(json_integer_value(json_object_get(status, "level")), LEVEL_FLOOR);
     json_decref(status);
     grid_crash(&grid, 2, SIM_POWER);
     cr_assert(world_run_until(grid.world, two_are_raised, NULL, 20 * SECOND_US));

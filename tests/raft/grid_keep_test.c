@@ -3,7 +3,6 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/node/node_impl.h"
 #include "raft/part/keep.h"
@@ -152,26 +151,6 @@ Test(grid_keep, the_first_record_is_the_same_after_a_change_of_leaders)
     client_tail_close(old.tail);
     client_tail_close(late.tail);
     client_tail_close(fresh.tail);
-    grid_tear_down(&grid);
-}
-
-static bool raised(void *arg)
-{
-    (void)arg;
-    return grid_raised(&grid);
-}
-
-/* Earlier builds could not read it. */
-Test(grid_keep, nothing_is_trimmed_before_the_level_is_raised)
-{
-    grid_set_up_at(&grid, LEVEL_FIRST, 2, 3, MEMORY);
-    writer_start("s", RECORDS);
-    writer_wait();
-    cr_expect_eq(trim("s", FIRST), ERR_LEVEL);
-    expect_first("s", 1);
-    cr_assert(world_run_until(grid.world, raised, NULL, 60 * SECOND_US));
-    cr_expect_eq(trim("s", FIRST), 0);
-    expect_first("s", FIRST);
     grid_tear_down(&grid);
 }
 

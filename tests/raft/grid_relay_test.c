@@ -2,7 +2,7 @@
  * Clients then reach the leader through another node. */
 #include <criterion/criterion.h>
 
-#include "log/base/level.h"
+#include "log/base/mutant.h"
 #include "raft/part/part.h"
 #include "raft/serve/serve.h"
 #include "tests/raft/grid_rig.h"
@@ -175,11 +175,10 @@ Test(grid_relay, writes_go_on_while_replicas_move)
     load_stop();
 }
 
-/* Clients must not request relaying below LEVEL_RELAY, because older nodes would refuse the
- * request. */
-Test(grid_relay, nothing_is_relayed_below_its_level)
+Test(grid_relay, a_client_that_reaches_most_leaders_keeps_serving)
 {
-    grid_set_up_at(&grid, LEVEL_RELAY - 1, 7, 3, MEMORY);
+    mutant_plant("relay_off");
+    grid_set_up(&grid, 7, 3, MEMORY);
     world_run_for(grid.world, 6 * SECOND_US);
     unsigned leader = leader_of(1);
     block(leader, GRID_CLIENT_PORT);

@@ -186,14 +186,6 @@ Test(grid_resize, a_cluster_is_never_left_with_two_nodes_or_none)
     grid_tear_down(&grid);
 }
 
-Test(grid_resize, resizing_requires_the_cluster_level)
-{
-    grid_set_up_spare(&grid, LEVEL_PLACE - 1, 1, 3, MEMORY);
-    grid_add(&grid, N4);
-    expect_refused(ERR_LEVEL, "parley cluster upgrade");
-    grid_tear_down(&grid);
-}
-
 Test(grid_resize, a_node_number_in_use_cannot_be_added)
 {
     begin(1, 3);

@@ -266,7 +266,7 @@ static bool first_raised(void *arg)
  * format. That file stops an older version from opening the data directory. */
 Test(grid_slow, a_node_takes_no_entry_of_a_new_level_until_its_identity_is_synced)
 {
-    set_up(LEVEL_FIRST, 3, MEMORY);
+    set_up(LEVEL_FLOOR, 3, MEMORY);
     syncs_take(4, 450);
     cr_assert(world_run_until(grid.world, first_raised, NULL, 10 * SECOND_US));
     writer_start("s", 5);
@@ -274,7 +274,7 @@ Test(grid_slow, a_node_takes_no_entry_of_a_new_level_until_its_identity_is_synce
     index_t last = gate_last_index(gate);
     cr_assert_neq(leader_of(part_of_writer()), 2);
     writer_wait();
-    cr_assert_eq(level_on(2), LEVEL_FIRST);
+    cr_assert_eq(level_on(2), LEVEL_FLOOR);
     cr_expect_eq(gate_last_index(gate), last);
     cr_expect(world_run_until(grid.world, raised, NULL, 10 * SECOND_US));
     settle();

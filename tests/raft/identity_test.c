@@ -4,7 +4,6 @@
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
-#include "log/base/level.h"
 #include "log/env/env_uv.h"
 #include "tests/lib/dir.h"
 
@@ -142,22 +141,6 @@ Test(identity, a_map_without_a_level_is_of_level_1)
     cr_expect_eq(got.level, 1);
 }
 
-/* Whoever knows no levels reads a version that is a number, or nothing. */
-Test(identity, above_level_1_a_map_is_nothing_to_builds_that_know_no_levels)
-{
-    struct identity got;
-    struct buf text = {0};
-    parse(two, &got);
-    cr_expect(got.level == 2 && got.version == 7);
-    identity_put_map(&got, &text);
-    cr_expect(memmem(text.data, text.len, "\"version\":\"7\"", 13) != NULL);
-    got.level = 1;
-    text.len = 0;
-    identity_put_map(&got, &text);
-    cr_expect(memmem(text.data, text.len, "\"version\":7,", 12) != NULL);
-    buf_free(&text);
-}
-
 Test(identity, a_map_of_a_higher_level_is_refused_as_such)
 {
     struct identity got;
@@ -174,15 +157,35 @@ Test(identity, the_first_line_of_a_folder_is_its_level)
     parse(two, &got);
     got.node = 3;
     got.incarnation = 1;
+    got.level = 14;
     cr_assert_eq(identity_save(env, dir.path, &got), 0);
     dir_get(&dir, "identity", &text, &bytes);
-    cr_expect_eq(memcmp(text, "parley-identity 2\n", 18), 0);
+    cr_expect_eq(memcmp(text, "parley-identity 14\n", 19), 0);
     free(text);
     cr_assert_eq(identity_load(env, dir.path, 3, &got, why, sizeof why), 0, "%s", why);
-    cr_expect_eq(got.level, 2);
+    cr_expect_eq(got.level, 14);
     dir_put(&dir, "identity", 16, slice_str("99\n"));
     cr_expect_eq(identity_load(env, dir.path, 3, &got, why, sizeof why), ERR_VERSION);
     cr_expect(strstr(why, "level 99") != NULL, "%s", why);
+}
+
+/* Older releases decide by the first line and by "level". */
+Test(identity, an_unfinished_upgrade_is_saved_at_the_newest_level_and_loaded_at_its_own)
+{
+    struct identity got;
+    uint8_t *text;
+    size_t bytes;
+    parse(two, &got);
+    got.node = 3;
+    got.incarnation = 1;
+    cr_assert_eq(identity_save(env, dir.path, &got), 0);
+    dir_get(&dir, "identity", &text, &bytes);
+    cr_expect_eq(memcmp(text, "parley-identity 15\n", 19), 0);
+    cr_expect_not_null(memmem(text, bytes, "\"level\":15,", 11));
+    free(text);
+    cr_assert_eq(identity_load(env, dir.path, 3, &got, why, sizeof why), 0, "%s", why);
+    cr_expect(got.level == 2 && got.upgrading);
+    cr_expect_null(strstr(got.others, "upgrade_from"), "it must not spread with the map");
 }
 
 Test(identity, fields_of_later_builds_are_passed_on)
@@ -222,7 +225,6 @@ Test(identity, who_leaves_and_who_is_gone_is_passed_on)
 Test(identity, no_later_map_brings_a_raft_id_back)
 {
     const struct identity both = {
-        .level = LEVEL_RESIZE,
         .nodes = {{.number = 1, .incarnation = 1}, {.number = 2, .incarnation = 3}},
         .nodes_count = 2};
     struct identity one = both, again = both;
@@ -235,8 +237,6 @@ Test(identity, no_later_map_brings_a_raft_id_back)
     again.nodes[1].incarnation = 4;
     cr_expect(identity_follows(&again, &one));
     cr_expect(identity_follows(&again, &both), "a node may miss the map between");
-    again.level = one.level = LEVEL_RESIZE - 1;
-    cr_expect_not(identity_follows(&again, &one));
 }
 
 /* ---- where replicas are ---- */

@@ -93,14 +93,14 @@ static void map_check(void)
 static void describe(const char *machines, unsigned zones_count, unsigned parts_count)
 {
     map = (struct identity){
-        .cluster = 1, .version = 1, .level = LEVEL_SCALE, .parts_count = parts_count};
+        .cluster = 1, .version = 1, .level = LEVEL_MAX, .parts_count = parts_count};
     nodes_add(machines, zones_count);
 }
 
 static void create_cluster(const char *machines, unsigned zones_count, unsigned parts_count)
 {
     describe(machines, zones_count, parts_count);
-    cr_assert_eq(layout_new_cluster(&map, zones(), 0, why), 0, "%s", why);
+    cr_assert_eq(layout_new_cluster(&map, zones(), why), 0, "%s", why);
     map_check();
 }
 
@@ -187,8 +187,7 @@ Test(layout, small_clusters_get_neither_groups_nor_rows)
     create_cluster("abcde", 0, 16);
     cr_expect(!map.placement.listed && map.replicas_count == 0 && group_size(0) == 5);
     describe("aaa", 0, 16); /* Versions 0.1 and 0.2 allowed three nodes on one machine. */
-    map.level = LEVEL_FIRST;
-    cr_assert_eq(layout_new_cluster(&map, NULL, 0, why), 0);
+    cr_assert_eq(layout_new_cluster(&map, NULL, why), 0);
     cr_expect_not(map.placement.listed);
 }
 
@@ -279,7 +278,7 @@ Test(layout, nodes_of_one_machine_share_no_partition_whatever_their_zones_say)
     describe("aabbcc", 0, 16);
     for (unsigned i = 1; i <= 6; i++)
         zone_of[i][0] = "010122"[i - 1];
-    cr_assert_eq(layout_new_cluster(&map, zones(), 0, why), 0);
+    cr_assert_eq(layout_new_cluster(&map, zones(), why), 0);
     map_check();
     cr_expect_eq(map.placement.parts[0].count, 3);
     cr_expect_eq(layout_clash(&map, 1, "a.example.org"), 0);
@@ -287,7 +286,7 @@ Test(layout, nodes_of_one_machine_share_no_partition_whatever_their_zones_say)
     map.nodes[0].drained = map.nodes[1].drained = true;
     cr_expect_eq(begin(), ERR_INVAL);
     describe("aaaaabbbb", 0, 16);
-    cr_expect_eq(layout_new_cluster(&map, NULL, 0, why), ERR_INVAL);
+    cr_expect_eq(layout_new_cluster(&map, NULL, why), ERR_INVAL);
 }
 
 Test(layout, zones_and_the_partition_count_limit_the_groups)
@@ -298,19 +297,9 @@ Test(layout, zones_and_the_partition_count_limit_the_groups)
     cr_expect_eq(group_size(0), 3);
     describe("aabbccddee", 3, 16);
     map.replicas_count = 5;
-    cr_assert_eq(layout_new_cluster(&map, zones(), 0, why), 0);
+    cr_assert_eq(layout_new_cluster(&map, zones(), why), 0);
     map_check();
     cr_expect(group_size(0) == 0 && zone_peak() == 2);
-}
-
-Test(layout, a_large_cluster_needs_its_level)
-{
-    describe("abcdefghi", 0, 16);
-    map.level = LEVEL_SCALE - 1;
-    cr_expect_eq(layout_new_cluster(&map, NULL, 0, why), ERR_LEVEL);
-    describe("abc", 0, LEGACY_PARTITIONS_MAX + 1);
-    map.level = LEVEL_SCALE - 1;
-    cr_expect_eq(layout_new_cluster(&map, NULL, 0, why), ERR_LEVEL);
 }
 
 /* Remove a node group, so that its partitions start moving to a second group. Then remove the
@@ -320,7 +309,7 @@ Test(layout, a_row_that_would_overflow_is_refused)
 {
     describe("abcdefghijklmnopqrst", 0, 16);
     map.replicas_count = 5;
-    cr_assert_eq(layout_new_cluster(&map, NULL, 0, why), 0);
+    cr_assert_eq(layout_new_cluster(&map, NULL, why), 0);
     group_remove(identity_find(&map, identity_home(&map, 0))->group);
     cr_assert_eq(begin(), 0);
     group_remove(identity_find(&map, identity_home(&map, 0))->group);

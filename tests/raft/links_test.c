@@ -235,12 +235,10 @@ Test(links, peers_say_which_level_they_know_and_which_start_this_is)
     cr_expect_neq(second.start, first.start);
 }
 
-Test(links, an_empty_alive_is_of_level_1_and_a_longer_one_of_a_later_build)
+Test(links, a_later_version_may_extend_alive)
 {
     struct link_alive said;
     struct buf body = {0};
-    cr_assert_eq(link_alive_decode(buf_bytes(&body), &said), 0);
-    cr_expect_eq(said.level, LEVEL_FIRST);
     link_alive_encode(&(struct link_alive){7, 8, 9, true}, &body);
     buf_u64(&body, 1);
     cr_assert_eq(link_alive_decode(buf_bytes(&body), &said), 0);
@@ -275,11 +273,12 @@ static void level_raise(unsigned i)
     links_set_peers(nodes[i].links, peers, count);
 }
 
-/* Node 3 is of an earlier build: at level 1 all are connected; above it gets nothing, nor is heard.
+/* Node 3 is of an earlier build: at its level all are connected; above, it gets nothing, nor is
+ * heard.
  */
 Test(links, a_build_that_does_not_know_the_level_is_left_alone)
 {
-    levels_set(LEVEL_FIRST, LEVEL_FIRST);
+    levels_set(LEVEL_FLOOR, LEVEL_FLOOR);
     for (unsigned i = 0; i < NODES; i++)
         cr_assert_eq(up_count(i), 2 * LINK_CLASSES);
     level_raise(0);
@@ -296,7 +295,7 @@ Test(links, a_build_that_does_not_know_the_level_is_left_alone)
  * and not of its level alone, for nobody keeps a connection to it that could tell it the level. */
 Test(links, a_node_of_the_past_hears_that_before_all_else)
 {
-    levels_set(LEVEL_FIRST, 0);
+    levels_set(LEVEL_FLOOR, 0);
     level_raise(0);
     level_raise(1);
     world_run_for(world, SECOND_US);
@@ -310,7 +309,7 @@ Test(links, a_node_of_the_past_hears_that_before_all_else)
 /* It was not told yet, and is: by those who know the level, who can connect to it. */
 Test(links, a_node_that_has_not_heard_of_the_level_is_connected_to)
 {
-    levels_set(LEVEL_FIRST, 0);
+    levels_set(LEVEL_FLOOR, 0);
     level_raise(0);
     world_run_for(world, SECOND_US);
     cr_expect_eq(up_count(0), 2 * LINK_CLASSES);

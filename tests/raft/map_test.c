@@ -23,7 +23,7 @@ static void map_make(unsigned nodes, unsigned parts, unsigned staying, unsigned 
 {
     map = (struct identity){.cluster = 1,
                             .version = 2000,
-                            .level = LEVEL_SCALE,
+                            .level = LEVEL_MAX,
                             .parts_count = parts,
                             .nodes_count = nodes,
                             .placement.listed = true};
@@ -60,18 +60,6 @@ Test(map, the_largest_cluster_fits_while_all_its_partitions_move)
     cr_expect(parsed.lead_zones_count == 2 && strcmp(parsed.lead_zones[1], "us") == 0);
     cr_expect_eq(parsed.round_trip_ms, 80);
     cr_expect_str_empty(parsed.others);
-}
-
-Test(map, the_higher_limits_need_their_level)
-{
-    static const unsigned sizes[][3] = {{7, 256, true}, {8, 256, false}, {7, 257, false}};
-    for (size_t i = 0; i < ARRAY_COUNT(sizes); i++) {
-        map_make(sizes[i][0], sizes[i][1], 3, 0);
-        cr_expect_eq(round_trip(), 0, "%s", why);
-        map.level = LEVEL_SCALE - 1;
-        cr_expect_eq(round_trip(), sizes[i][2] ? 0 : ERR_INVAL);
-        cr_expect(sizes[i][2] || strstr(why, "level 9") != NULL, "%s", why);
-    }
 }
 
 Test(map, no_partition_gets_more_than_seven_replicas)

@@ -101,7 +101,7 @@ static void say(uint8_t kind, struct slice body)
 static void greet(uint64_t cluster)
 {
     struct buf body = {0};
-    wire_hello_encode(&(struct wire_hello){1, 1, cluster, 9}, &body);
+    wire_hello_encode(&(struct wire_hello){WIRE_VERSION_MIN, WIRE_VERSION_MAX, cluster, 9}, &body);
     say(WIRE_HELLO, buf_bytes(&body));
     buf_free(&body);
 }
@@ -149,31 +149,12 @@ Test(serve, a_client_of_another_version_is_refused)
     expect_refused(ERR_VERSION);
 }
 
-static void grow_to(unsigned nodes_count)
+Test(serve, a_client_of_0_4_is_refused)
 {
-    struct wire_map map = served.map;
-    map.version += nodes_count;
-    for (; map.nodes_count < nodes_count; map.nodes_count++)
-        map.nodes[map.nodes_count] = (struct wire_node){
-            (uint8_t)(map.nodes_count + 1), {"10.9.9.9", (uint16_t)(map.nodes_count + 1)}};
-    serve_map_changed(served.nodes[0].serve, &map);
-    world_run_for(served.world, 10000);
-}
-
-Test(serve, an_old_client_is_served_until_the_cluster_outgrows_its_limits)
-{
-    greet(0);
-    grow_to(LEGACY_NODES_MAX);
-    cr_expect(raw.kinds[WIRE_MAP] == 2 && !raw.closed);
-    grow_to(LEGACY_NODES_MAX + 1);
-    cr_expect_eq(raw.kinds[WIRE_MAP], 2);
-    expect_refused(ERR_VERSION);
-}
-
-Test(serve, an_old_client_is_not_welcomed_to_a_large_cluster)
-{
-    grow_to(NODES_MAX);
-    greet(0);
+    struct buf body = {0};
+    wire_hello_encode(&(struct wire_hello){1, 3, 0, 9}, &body);
+    say(WIRE_HELLO, buf_bytes(&body));
+    buf_free(&body);
     cr_expect_eq(raw.kinds[WIRE_WELCOME], 0);
     expect_refused(ERR_VERSION);
 }
@@ -400,7 +381,7 @@ Test(serve, many_that_do_not_read_share_what_one_node_keeps_for_them)
     static struct raw others[COUNT];
     struct buf hello = {0};
     large_write();
-    wire_hello_encode(&(struct wire_hello){1, 1, 0, 9}, &hello);
+    wire_hello_encode(&(struct wire_hello){WIRE_VERSION_MIN, WIRE_VERSION_MAX, 0, 9}, &hello);
     for (unsigned i = 0; i < COUNT; i++) {
         others[i].conn = env_connect(served.env, &served.addresses[0], &raw_ops, &others[i]);
         frame_put(env_conn_out(served.env, others[i].conn), WIRE_HELLO, buf_bytes(&hello));
@@ -448,7 +429,7 @@ static void adopt_viewer(void *arg, struct env_conn *conn)
 {
     struct buf hello = {0};
     (void)arg;
-    wire_hello_encode(&(struct wire_hello){1, 1, 0, 9}, &hello);
+    wire_hello_encode(&(struct wire_hello){WIRE_VERSION_MIN, WIRE_VERSION_MAX, 0, 9}, &hello);
     struct link_relay relay = {
         .role = CERT_VIEWER, .client = slice_str("viewer"), .hello = buf_bytes(&hello)};
     cr_assert(serve_adopt(served.nodes[0].serve, conn, &relay));

@@ -82,16 +82,13 @@ Test(wire, map)
     cr_expect_str_eq(got.nodes[1].address.host, "node-b");
 }
 
-/* Version 1 does not tell the level. */
-Test(wire, a_map_may_tell_the_level)
+Test(wire, a_map_tells_the_level)
 {
     struct wire_map map = some_map(), got;
     map.level = 3;
     wire_map_encode(&map, &buf);
     cr_assert_eq(wire_map_decode(buf_bytes(&buf), &got), 0);
     cr_expect_eq(got.level, 3);
-    cr_assert_eq(wire_map_decode((struct slice){buf.data, buf.len - 1}, &got), 0);
-    cr_expect_eq(got.level, 0);
 }
 
 Test(wire, a_map_with_two_nodes_of_one_number_is_refused)

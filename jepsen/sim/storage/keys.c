@@ -7,7 +7,6 @@
 
 #include "jepsen/check/map.h"
 #include "jepsen/sim/load.h"
-#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "log/store/contents.h"
 #include "log/store/manifest.h"
@@ -236,14 +235,13 @@ static void plaintext_search(struct machine *m)
 
 /* Get the node's key usage and cluster level, as an operator would see them in its status. Returns
  * false if the node is not a running member of the cluster. */
-static bool usage_get(const struct grid_node *node, struct key_usage *usage, unsigned *level)
+static bool usage_get(const struct grid_node *node, struct key_usage *usage)
 {
     struct node_view view;
     if (!is_running(node) || node->spare) return false;
     node_view(node->node, &view);
     if (view.identity == NULL || view.wal == NULL) return false;
     node_key_usage(node->node, usage);
-    *level = view.identity->level;
     return true;
 }
 
@@ -253,12 +251,11 @@ void sim_keys_step(struct sim_keys *keys)
     for (unsigned i = 0; i < keys->scene->grid->nodes_count; i++) {
         struct machine *m = &keys->machines[i];
         struct key_usage usage;
-        unsigned level;
         if (!is_encrypted(m)) m->encrypted = false;
-        if (!usage_get(m->node, &usage, &level)) continue;
+        if (!usage_get(m->node, &usage)) continue;
         unused_delete(m, &usage);
-        if (m->node->keys.current != KEY_ID_PLAIN && level >= LEVEL_DATA_KEYS &&
-            key_usage_of(&usage, KEY_ID_PLAIN) == 0 && !m->node->replacing)
+        if (m->node->keys.current != KEY_ID_PLAIN && key_usage_of(&usage, KEY_ID_PLAIN) == 0 &&
+            !m->node->replacing)
             plaintext_search(m);
     }
     if (keys->scene->calm || keys->changes_left == 0 || now_us < keys->next_us) return;
@@ -281,8 +278,7 @@ bool sim_keys_settled(const struct sim_keys *keys, char *why, size_t bytes)
     for (unsigned i = 0; i < keys->scene->grid->nodes_count; i++) {
         const struct grid_node *node = keys->machines[i].node;
         struct key_usage usage;
-        unsigned level;
-        if (!usage_get(node, &usage, &level)) continue;
+        if (!usage_get(node, &usage)) continue;
         for (unsigned k = 0; k < usage.count; k++) {
             if (usage.of[k].id == node->keys.current || usage.of[k].bytes == 0) continue;
             snprintf(why, bytes, "%s still has %" PRIu64 " bytes under the old key %08x",
@@ -373,10 +369,8 @@ struct sim_keys *sim_keys_create(struct scene *scene, struct grid_options *optio
     for (unsigned i = 0; i < keys->machines_count; i++) {
         bool has_key = splitmix_below(&keys->chance, 3) > 0;
         if (has_key) ring_add(keys, &keys->initial[i]);
-        keys->machines[i] =
-            (struct machine){.keys = keys,
-                             .node = &scene->grid->nodes[i],
-                             .always_encrypted = has_key && options->level >= LEVEL_DATA_KEYS};
+        keys->machines[i] = (struct machine){
+            .keys = keys, .node = &scene->grid->nodes[i], .always_encrypted = has_key};
     }
     options->keys = keys->initial;
     options->written = on_write;

@@ -59,7 +59,6 @@ static void nodes_run(unsigned members, unsigned last, const unsigned levels[NOD
         int len = snprintf(said[i], TEXT_BYTES,
                            "{\"node\":%u,\"client\":\"127.0.0.1:%u\",\"peer\":\"127.0.0.1:1\"",
                            numbers[i], ports[i]);
-        if (levels[i] > 0)
             len +=
                 snprintf(said[i] + len, TEXT_BYTES - (size_t)len, ",\"level_max\":%u", levels[i]);
         if (i < members)
@@ -109,20 +108,13 @@ static void tear_down(void)
 }
 TestSuite(init, .fini = tear_down, .timeout = 60);
 
-static const unsigned new_ones[NODES] = {2, 2, 2};
+static const unsigned new_ones[NODES] = {15, 14, 15};
 
 Test(init, a_cluster_begins_at_the_highest_level_that_all_nodes_know)
 {
     begin(0, 0, new_ones);
     for (unsigned i = 1; i <= NODES; i++)
-        want_given(i, "\"level\":2,");
-}
-
-Test(init, a_node_from_before_levels_knows_the_first)
-{
-    begin(0, 0, (unsigned[]){2, 2, 0});
-    for (unsigned i = 1; i <= NODES; i++)
-        want_given(i, "\"level\":1,");
+        want_given(i, "\"level\":14,");
 }
 
 /* Nodes take no map but one that has them in this order. */

@@ -6,7 +6,7 @@
 #include "log/base/bytes.h"
 #include "log/base/level.h"
 
-static struct identity map = {.level = LEVEL_JOB_REPORTS};
+static struct identity map = {.level = LEVEL_MAX};
 static struct health_facts facts = {.map = &map, .now_ms = 1000};
 static json_t *owned;
 
@@ -46,12 +46,12 @@ static void expect_subjects(enum condition_id id, const char *expected)
 
 Test(health_checks, an_old_front_end_is_found_without_the_help_of_a_new_one)
 {
-    facts.front_ends = parse("[{'name':'old'}]");
+    facts.front_ends = parse("[{'name':'old','level':14}]");
     expect_subjects(CONDITION_FRONT_END_OLD, "[old]");
-    map.level = LEVEL_HOLDS;
+    map.level = LEVEL_FLOOR;
     expect_subjects(CONDITION_FRONT_END_OLD, "");
-    map.level = LEVEL_JOB_REPORTS;
-    facts.front_ends = parse("[{'name':'new','level':13}]");
+    map.level = LEVEL_MAX;
+    facts.front_ends = parse("[{'name':'new','level':15}]");
     expect_subjects(CONDITION_FRONT_END_OLD, "");
 }
 
