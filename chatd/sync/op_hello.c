@@ -581,10 +581,10 @@ const struct op_row HELLO_OPS[] = {
                 "after losing the connection, reconnect after a random delay of up to this many "
                 "milliseconds"),
          ALWAYS("lim", "limits", "the server's limits"),
-         ALWAYS("encryption", "string",
-                "the organization's policy for [end-to-end encryption](ENCRYPTION.md): `off`, "
-                "`allowed` or `default`. A front-end that has just started may say "
-                "`unknown`, and then sends the push `encryption`"),
+         MAYBE("encryption", "string",
+               "the organization's policy for [end-to-end encryption](ENCRYPTION.md): `off`, "
+               "`allowed` or `default`. Missing for a namespace's token. A front-end that has "
+               "just started may say `unknown`, and then sends the push `encryption`"),
          ALWAYS("feat", "string[]",
                 "the optional features that this server supports. A feature can be "
                 "an event kind for `send`, an operation, a role or a setting")),
