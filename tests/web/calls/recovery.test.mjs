@@ -99,7 +99,17 @@ async function startCall(t, kind, faults = {}) {
 
 const states = (page) => page.evaluate(() => window.connections.map((one) => one.connectionState));
 
-async function connected(all, peers = all.length - 1) {
+/* The ICE usernames of a page's working connections. An ICE restart changes them. */
+const attempts = (page) =>
+    page.evaluate(() =>
+        window.connections
+            .filter((one) => one.connectionState === 'connected')
+            .map((one) => one.currentLocalDescription.sdp.match(/^a=ice-ufrag:(\S+)/m)[1]),
+    );
+
+/* Waits until all pages are connected to each other, by attempts that are not in `stale`. */
+async function connected(all, stale = []) {
+    const peers = all.length - 1;
     const shown = new Set();
     for (const page of all)
         await until(`${peers} peers are connected`, async () => {
@@ -107,8 +117,8 @@ async function connected(all, peers = all.length - 1) {
             // The page says why a call has ended, but only for a few seconds.
             for (const text of await page.locator('.call-state').allTextContents())
                 shown.add(text.replace(/[\d:]+/, '').trim());
-            const count = now.filter((state) => state === 'connected').length;
-            return count === peers || notYet([now, shown]);
+            const fresh = (await attempts(page)).filter((one) => !stale.includes(one));
+            return fresh.length === peers || notYet([now, shown]);
         });
 }
 
@@ -153,9 +163,10 @@ for (const kind of ['direct', 'group']) {
     test(`a ${kind} call moves to a restarted relay over slow signaling`, async (t) => {
         const all = await startCall(t, kind);
         for (const page of all) await page.evaluate(() => (window.faults.delayMs = 3000));
+        const stale = (await Promise.all(all.map(attempts))).flat();
         relay = await restartRelay(relay);
-        await connected(all, 0);
-        await connected(all);
+        // One link may recover before another notices the outage, so they need not all be down at once.
+        await connected(all, stale);
         const offerer = kind === 'direct' ? all[0] : all[1];
         // An offer waits up to a second for its candidates, which a busy machine may not find in time.
         const { sdp, waitedMs } = await offerer.evaluate(() => window.offer);
