@@ -31,9 +31,11 @@ function partsOf(app) {
     /** @param {string} icon @param {string} name @param {boolean} may @param {Part['open']} open */
     const part = (icon, name, may, open) => ({ icon, name, may, open });
     return [
-        part('person', t('Profile'), true, async (show) =>
-            (await loaded(import('./profile.js')))?.profile(client, show),
-        ),
+        // Saving a form that was filled from an unknown profile would erase the name and the status.
+        part('person', t('Profile'), client.epoch !== null, async (show) => {
+            await client.people.load([client.me]);
+            return (await loaded(import('./profile.js')))?.profile(client, show);
+        }),
         part('bell', t('Notifications'), true, async (show) =>
             (await loaded(import('../notifications/prefs_settings.js')))?.notifications(
                 list.bell,
@@ -82,7 +84,7 @@ class Preferences {
         if (!this.narrow) this.choose(this.parts[0]);
     }
 
-    /** Most sections depend on the reply to `hello`, which may arrive after the dialog has opened. */
+    /** Some sections depend on the reply to `hello`, which may arrive after the dialog has opened. */
     refresh() {
         const shown = new Map(this.parts.map((part) => [part.name, part]));
         this.parts = partsOf(this.app).map((part) => shown.get(part.name) ?? part);

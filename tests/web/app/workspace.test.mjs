@@ -278,10 +278,10 @@ test('Settings gets all its sections even if it opens before the page has connec
     await page.goto(await pages.cluster.link(1, 'cleo'));
     await press(page, 'Settings');
     await press(page, 'Appearance');
-    const devices = page.getByRole('button', { name: 'Devices', exact: true });
-    assert.equal(await devices.count(), 0);
+    const profile = page.getByRole('button', { name: 'Profile', exact: true });
+    assert.equal(await profile.count(), 0);
     connect();
-    await devices.waitFor();
+    await profile.waitFor();
     assert.equal(await page.locator('.parts [aria-current=true]:focus').innerText(), 'Appearance');
     await context.close();
 });
