@@ -14,12 +14,12 @@ set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
-# debian_package(COMPONENT NAME ...). SUMMARY and DETAILS describe it. The maintainer scripts restart
-# DAEMON after an upgrade, stop the units that match PATTERNS on removal, and run PURGE on a purge.
+# debian_package(COMPONENT NAME ...). SUMMARY and DETAILS describe it. The maintainer scripts refuse an
+# unsafe upgrade, restart DAEMON after an upgrade, stop the units that match PATTERNS on removal, and run PURGE on a purge.
 function(debian_package component name)
   cmake_parse_arguments(PARSE_ARGV 2 ARG "" "SUMMARY;DETAILS;DEPENDS;DAEMON;PATTERNS;PURGE" "")
   string(TOUPPER ${component} upper)
-  foreach(script postinst prerm postrm)
+  foreach(script preinst postinst prerm postrm)
     configure_file(${script} ${component}/${script} @ONLY)
     list(APPEND scripts ${CMAKE_CURRENT_BINARY_DIR}/${component}/${script})
   endforeach()

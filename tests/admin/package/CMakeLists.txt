@@ -4,7 +4,7 @@ set_property(TEST package_test PROPERTY RESOURCE_LOCK release_tree) # It runs Ni
 script_test(install_test process build:all)
 script_test(version_test process release)
 script_test(system_test process)
-kit_tests(alerts_test cdn_test samples_test server_test)
+kit_tests(alerts_test cdn_test preinst_test samples_test server_test)
 parley_add_test(join_test process COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/join_test.py NEEDS release TIMEOUT 900)
 
 kit_test(arm64_soak soak-system arm64_test)

@@ -1,0 +1,68 @@
+"""The packages refuse an upgrade that would leave a daemon unable to start. dpkg runs the real script."""
+import re
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from kit import TOP, main
+
+
+class Preinst(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for folder in "etc/parley", "srv/my data", "var/lib/dpkg", "package/DEBIAN", "package/usr":
+            (self.root / folder).mkdir(parents=True)
+        package = self.root / "package"
+        (package / "usr/logd").touch()
+        (package / "DEBIAN/control").write_text(
+            "Package: parley-logd\nVersion: 1\nArchitecture: all\nMaintainer: test\nDescription: test\n")
+        (package / "DEBIAN/preinst").write_bytes((TOP / "admin/package/preinst").read_bytes())
+        for path in package / "DEBIAN", package / "DEBIAN/preinst":
+            path.chmod(0o755)
+        subprocess.run(["dpkg-deb", "--build", package], check=True, stdout=subprocess.DEVNULL)
+
+    def install(self):
+        """Return dpkg's error message, or "" if the package was unpacked."""
+        (self.root / "usr/logd").unlink(missing_ok=True)
+        done = subprocess.run(
+            ["dpkg", f"--root={self.root}", "--log=/dev/null", "--force-not-root,script-chrootless,bad-path",
+             "--install", self.root / "package.deb"], text=True, capture_output=True)
+        self.assertEqual((self.root / "usr/logd").exists(), done.returncode == 0, done.stderr)
+        return done.stderr if done.returncode else ""
+
+    def node(self, level, settings="[logd]\ndir = /srv/my data\n", name="logd.ini"):
+        (self.root / "srv/my data/identity").write_text(f"parley-identity {level}\n{{}}\n")
+        (self.root / "etc/parley" / name).write_bytes(settings.encode())
+
+    def test_a_new_machine_is_accepted(self):
+        self.assertEqual(self.install(), "")
+        (self.root / "etc/parley/logd.ini").write_text("[logd]\ndir = /srv/new\n")
+        self.assertEqual(self.install(), "")
+
+    def test_the_floor_is_that_of_logd(self):
+        floor = int(re.search(r"LEVEL_FLOOR = (\d+)", (TOP / "log/base/level.h").read_text())[1])
+        self.node(floor)
+        self.assertEqual(self.install(), "")
+        self.node(floor - 1)
+        self.assertIn(f"/srv/my data is at cluster level {floor - 1}", self.install())
+
+    def test_settings_are_read_as_people_save_them(self):
+        settings = '\ufeff[logd]\r\n# dir = /old\r\n\tdir="/srv/my data"  ; big disk\r\n#upgrade-data = yes\r\n'
+        self.node(10, settings, "logd-2.ini")
+        self.assertIn("upgrade-data = yes", self.install())
+        self.node(10, settings + "upgrade-data = Yes # once\r\n", "logd-2.ini")
+        self.assertEqual(self.install(), "")
+
+    def test_files_that_the_daemons_cannot_read_are_named(self):
+        for name, encoding, refused in [("chatd.ini", "utf-8-sig", False), ("chatd.ini", "latin-1", True),
+                                        ("chatd.ini", "utf-16", True), ("ca.pem", "utf-16-le", True),
+                                        ("backup.env", "latin-1", False)]:
+            with self.subTest(name=name, encoding=encoding):
+                file = self.root / "etc/parley" / name
+                file.write_text("# café\n", encoding)
+                self.assertEqual(f"{name} is not UTF-8" in self.install(), refused)
+                file.unlink()
+
+
+main()
