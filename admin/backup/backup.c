@@ -406,6 +406,7 @@ static int run_with(struct cli *cli, struct backup_options *options)
     int rv = nodes_poll(cli, &job.survey);
     if (rv != 0) return rv;
     rv = nodes_check(&job);
+    cli->accepts_old_data = true;
     if (rv == 0) rv = cli_connect(cli);
     job.link = cli->link;
     if (rv == 0) rv = enter_destination(&job, options);

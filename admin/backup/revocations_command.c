@@ -79,6 +79,7 @@ static int run(struct cli *cli)
     if (rv == 0) rv = survey_one_cluster(cli, &survey);
     if (rv != 0) return rv;
     survey_free(&survey);
+    cli->accepts_old_data = true;
     rv = cli_connect(cli);
     struct folder_options target = options->folder;
     target.writes = true;

@@ -221,6 +221,7 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
     bool damaged = false;
     if (options->every_s > 0 && !options->record)
         return cli_fail(EXIT_USAGE, "--every requires --record");
+    cli->accepts_old_data = true;
     int rv = options->record ? cli_connect(cli) : cli_start_loop(cli);
     struct cold cold = {.checked = options->cold.url[0] != '\0'};
     if (rv == 0 && cold.checked) rv = objects_open(&cold.objects, cli->link, &options->cold, NULL);

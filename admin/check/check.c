@@ -38,6 +38,7 @@ static int run(struct cli *cli)
     struct check check = {.options = cli->options, .table = &table};
     struct audit *audit = NULL;
     bool repair = check.options->repair;
+    cli->accepts_old_data = !repair;
     int rv = repair ? cli_connect_to_change(cli) : cli_connect(cli);
     if (rv == 0 && repair) rv = record_begin(cli, cli->link, "check.repair", "", "", &audit);
     if (rv != 0) return rv;

@@ -48,7 +48,7 @@ struct cli {
     struct tls_settings tls;
     bool guessed;          /* No nodes were named, so those of `parley dev` are assumed. */
     uint64_t pinned;       /* The cluster that a survey chose; cli_open uses no other. 0: any. */
-    bool changes_nodes;    /* cli_connect also accepts a cluster whose upgrade is unfinished. */
+    bool accepts_old_data; /* cli_connect also accepts a cluster whose upgrade is unfinished. */
     struct cli_link *link; /* Set by cli_connect. */
 };
 

@@ -87,7 +87,7 @@ static int client_open(struct cli *cli, struct cli_link *link, bool wait)
     if (err != 0) return cli_no_node(cli, err);
     /* Old data is not ready for use, and old nodes must not get new formats before a rollback. */
     unsigned level = client_map_level(link->client);
-    if (!level_is_unfinished(level) || cli->changes_nodes) return 0;
+    if (!level_is_unfinished(level) || cli->accepts_old_data) return 0;
     return cli_fail(EXIT_UNHEALTHY,
                     "the cluster is still at level %u: run `parley cluster upgrade` with the "
                     "version that the nodes have",

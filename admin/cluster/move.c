@@ -148,7 +148,7 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     rv = survey_ask_mapped(&survey);
     if (rv == 0) rv = members_check(&survey);
-    cli->changes_nodes = true;
+    cli->accepts_old_data = true;
     if (rv == 0) rv = cli_connect(cli);
     if (rv == 0) rv = map_move(&survey, cli->link, &moved);
     survey_free(&survey);

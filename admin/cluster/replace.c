@@ -126,7 +126,7 @@ int replace_node(struct cli *cli, uint8_t node, const struct env_address *at, js
     struct audit *audit;
     char on[16];
     snprintf(on, sizeof(on), "node %u", (unsigned)node);
-    cli->changes_nodes = true;
+    cli->accepts_old_data = true;
     int rv = cli_connect_to_change(cli);
     if (rv == 0) rv = await_majority(cli, cli->link);
     if (rv == 0) rv = check_settings(cli, node, *at);

@@ -213,14 +213,14 @@ static int resize_connected(struct cli *cli, struct resize_job *r, bool dry_run)
 static int resize(struct cli *cli, struct resize_job *r)
 {
     const struct resize_options *options = cli->options;
-    cli->changes_nodes = true;
+    cli->accepts_old_data = true;
     int rv = cli_connect_to_change(cli);
     return rv != 0 ? rv : resize_connected(cli, r, options->plan);
 }
 
 int resize_run(struct cli *cli, const struct client_resize *request, bool dry_run)
 {
-    cli->changes_nodes = true;
+    cli->accepts_old_data = true;
     int rv = cli_connect(cli);
     return rv != 0 ? rv : resize_connected(cli, &(struct resize_job){.request = *request}, dry_run);
 }

@@ -61,7 +61,7 @@ static bool is_taken(const struct survey *survey)
 static int raise_level(struct cli *cli, const struct survey *survey)
 {
     json_t *map;
-    cli->changes_nodes = true;
+    cli->accepts_old_data = true;
     int rv = cli_connect(cli);
     if (rv == 0) rv = check_daemons(cli, survey);
     if (rv != 0) return rv;

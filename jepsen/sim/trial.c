@@ -275,7 +275,7 @@ static void cluster_set_up(struct running *run, struct splitmix *chance)
     run->scene = (struct scene){
         .grid = &run->grid, .trace = &run->trial->trace, .counts = &run->trial->storage};
     if (plan->keys) run->keys = sim_keys_create(&run->scene, &grid);
-    if (old) occurred(run, SCENARIO_upgrade);
+    if (grid.level < LEVEL_MAX) occurred(run, SCENARIO_upgrade);
     grid_set_up_with(&run->grid, &grid);
     for (unsigned i = 0;
          i < plan->machines_count && plan->resizes && !plan->regions && !plan->groups; i++)

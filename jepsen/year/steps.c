@@ -109,7 +109,7 @@ void step_install(const struct scene *scene)
     site_do(site,
             "for file in secret backup.key; do head -c 32 /dev/urandom | base64 >$file; done");
     set_up(site);
-    if (scene->earlier) { /* The older version may lack certificates, search or key restrictions. */
+    if (scene->earlier) { /* A later step turns these settings on. */
         site_do(site, "sed -i -E 's/^(cluster-|data-key|index|restrict-key)/# &/' machine-*/*.ini");
         for (unsigned machine = 1; machine <= STEP_FRONTS; machine++)
             site_install(site, machine, BUILD_EARLIER);

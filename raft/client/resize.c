@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "log/base/level.h"
 #include "raft/client/layout.h"
 #include "raft/client/regions.h"
 #include "raft/client/resize_impl.h"
@@ -372,6 +373,19 @@ static void change_watch(struct status_poll *polled, struct client_resize *req,
         req->over = true;
 }
 
+/* At the level of an unfinished upgrade, an older node could reject the changed map. */
+static int versions_check(const struct status_poll *polled, struct resize_step *step)
+{
+    const struct identity *map = &polled->map;
+    for (unsigned i = 0; level_is_unfinished(map->level) && i < map->nodes_count; i++) {
+        const json_t *member = status_poll_member(polled, &map->nodes[i]);
+        if (member != NULL && status_poll_number(member, "level_max") < identity_level_needed(map))
+            return resize_refuse(step, ERR_LEVEL, "node %u has an older version: upgrade first",
+                                 (unsigned)map->nodes[i].number);
+    }
+    return 0;
+}
+
 int resize_decide(struct status_poll *polled, struct client_resize *req, struct resize_step *step)
 {
     bool fresh = false;
@@ -380,7 +394,8 @@ int resize_decide(struct status_poll *polled, struct client_resize *req, struct 
     req->partitions_count = polled->map.parts_count;
     req->done_count = req->nodes_count = 0;
     req->over = false;
-    int err = request_apply(polled, req, step, &fresh);
+    int err = versions_check(polled, step);
+    if (err == 0) err = request_apply(polled, req, step, &fresh);
     if (err != 0) return err;
     for (unsigned i = 0; i < polled->map.nodes_count; i++)
         req->nodes_count += !polled->map.nodes[i].leaving;

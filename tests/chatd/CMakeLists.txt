@@ -460,6 +460,12 @@ virtual_test(outage_test parley_chat
   timing/outage_test.c
   timing/scene.c)
 target_link_options(outage_test PRIVATE LINKER:--wrap=db_commit,--wrap=client_claim)
+virtual_test(upgrade_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/scene.c
+  timing/upgrade_test.c)
+target_link_options(upgrade_test PRIVATE LINKER:--wrap=survey_all_know,--wrap=client_claim,--wrap=record_write)
 virtual_test(namespaces_test parley_chat
   lib/browser.c
   lib/people.c

@@ -25,7 +25,7 @@ static void set_up(void)
     disk = sim_node_disk(node);
     env = sim_node_env(node);
     keys = test_keys("a");
-    file_key_create(env, &keys, NULL, &key);
+    file_key_create(env, &keys, &key);
     for (size_t i = 0; i < sizeof(content); i += 8)
         put_u64(content + i, env_random(env));
 }

@@ -82,7 +82,7 @@ static void put_file(struct env *env, struct reader *r, struct buf *out, wal_num
     };
     if (odd & ODD_LAST) head.prev_last += read_u8(r);
     struct file_key key;
-    file_key_create(env, odd & ODD_ENCRYPTED ? &keys : NULL, NULL, &key);
+    file_key_create(env, odd & ODD_ENCRYPTED ? &keys : NULL, &key);
     wal_head_set_key(&head, &key);
     wal_head_encode(&head, seats, out);
     struct cipher *cipher = cipher_create(&key);

@@ -101,9 +101,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     struct confirm_host confirm_host = {host_claim, host_confirmed, host_term, host_send, &host};
     static const bool disk_low = false;
     static const struct store_budget BUDGET = {.limit_bytes = 1 << 20};
-    struct install_host install_host = {
-        host_install_send, host_store, host_room, host_damaged, host_done, host_take,
-        host_damaged,      &host,      NULL,      &disk_low,    &BUDGET};
+    struct install_host install_host = {host_install_send, host_store, host_room,    host_damaged,
+                                        host_done,         host_take,  host_damaged, &host,
+                                        &disk_low,         &BUDGET};
     host.confirm = confirm_create(env, PARTS, &confirm_host);
     host.install = install_create(env, PARTS, NULL, &install_host);
     confirm_ask(host.confirm, 0);

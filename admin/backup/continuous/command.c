@@ -191,6 +191,7 @@ static int connect_and_serve(struct service *service)
     struct survey survey;
     int rv = survey_one_cluster(cli, &survey);
     if (rv != 0) return rv;
+    cli->accepts_old_data = true;
     rv = survey.restoring ? cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE) : cli_connect(cli);
     if (rv == 0) {
         struct continuous_writer *writer = mem_zero(sizeof(*writer));

@@ -77,6 +77,7 @@ static int connect_to_own(struct cli *cli)
     if (rv != 0) return rv;
     bool restoring = survey.restoring;
     survey_free(&survey);
+    cli->accepts_old_data = true;
     return restoring ? cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE) : cli_connect(cli);
 }
 

@@ -338,7 +338,8 @@ class Settings(ClusterCase):
 class Table(unittest.TestCase):
     def test_it_agrees_with_the_daemons_help(self) -> None:
         local = ("config node dir client peer listen-client listen-peer zone ops cluster-cert cluster-ca cluster-tls "
-                 "data-key memory trust-clock listen tls-cert tls-key http acme web nodes index workers").split()
+                 "data-key memory trust-clock upgrade-data listen tls-cert tls-key http acme web nodes index "
+                 "workers").split()
         source = (TOP / "raft/program/shared_settings.c").read_text()
         for daemon in "logd", "chatd":
             rows = re.findall(rf'{{"([\w-]+)",\s+\.flags =\s+SHARED_{daemon.upper()}(.*?)}}', source, re.S)

@@ -17,7 +17,7 @@ enum { SECOND = 1000, MINUTE = 60 * SECOND };
 static struct receiver mailbox;
 static char *output;       /* The output of the last command. */
 static bool links_to_ldap; /* Link the next user whose role changes to an LDAP entry. */
-static bool acts_like_0_3; /* The next front-end to start claims no health session. */
+static bool acts_like_0_5; /* The next front-end to start reports the previous release's level. */
 static bool acts_like_0_4; /* Announcements about backups are recorded without their subject. */
 
 // NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
@@ -27,10 +27,11 @@ __typeof__(client_claim) __real_client_claim, __wrap_client_claim;
 void __wrap_client_claim(struct client *client, struct slice stream, struct slice key,
                          struct slice payload)
 {
-    if (acts_like_0_3 && slice_is(stream, HEALTH_STREAM))
-        acts_like_0_3 = false;
-    else
-        __real_client_claim(client, stream, key, payload);
+    if (acts_like_0_5 && slice_is(stream, HEALTH_STREAM)) {
+        acts_like_0_5 = false;
+        payload = slice_str("{\"name\":\"old\",\"version\":\"0.5.0\",\"level\":14}");
+    }
+    __real_client_claim(client, stream, key, payload);
 }
 
 int __wrap_db_commit(struct db_txn *txn)
@@ -167,7 +168,7 @@ static void start_front_2(void)
 
 static void start_old_front(void)
 {
-    acts_like_0_3 = true;
+    acts_like_0_5 = true;
     start_front_2();
 }
 

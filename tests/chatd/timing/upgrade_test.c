@@ -1,0 +1,169 @@
+/* tests/chatd/timing/upgrade_test.c -- a cluster raises its level a week after the last daemon was
+ * upgraded, and no sooner. rolling.test.mjs covers the real programs of the previous release. */
+#include <criterion/criterion.h>
+#include <signal.h>
+#include <time.h>
+
+#include "admin/cli/survey.h"
+#include "chatd/health/records.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
+#include "tests/chatd/timing/scene.h"
+
+enum { MINUTE = 60 * 1000, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
+
+static char *output;  /* The output of the last command. */
+static bool acts_old; /* Front-ends describe themselves as those of the previous release do. */
+
+// NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
+__typeof__(survey_all_know) __wrap_survey_all_know;
+__typeof__(client_claim) __real_client_claim, __wrap_client_claim;
+__typeof__(record_write) __real_record_write, __wrap_record_write;
+
+/* Form the cluster at the previous release's level. */
+unsigned __wrap_survey_all_know(const struct survey *survey)
+{
+    (void)survey;
+    return LEVEL_FLOOR;
+}
+
+void __wrap_client_claim(struct client *client, struct slice stream, struct slice key,
+                         struct slice payload)
+{
+    if (acts_old && slice_is(stream, HEALTH_STREAM))
+        payload = slice_str("{\"name\":\"old\",\"version\":\"0.5.0\",\"level\":14}");
+    __real_client_claim(client, stream, key, payload);
+}
+
+int __wrap_record_write(struct task *task, const char *kind, const char *name, const json_t *record)
+{
+    if (acts_old && strcmp(kind, RECORD_FRONT_END) == 0) json_object_del((json_t *)record, "level");
+    return __real_record_write(task, kind, name, record);
+}
+// NOLINTEND(bugprone-reserved-identifier)
+
+#define PARLEY(...) (free(output), cluster_parley(&cluster, &output, __VA_ARGS__))
+
+/* Skip time, and let the front-ends check the cluster's health twice. */
+static void skip(uint64_t ms)
+{
+    cluster_set_clock_forward(ms);
+    cluster_advance(2 * MINUTE);
+}
+
+static void set_up(unsigned nodes, unsigned fronts, const char *trust_clock)
+{
+    CHECK(setenv("LOGD_TRUST_CLOCK", trust_clock, 1) == 0);
+    scene_set_up_with(nodes, fronts);
+    skip(0);
+}
+
+static void tear_down(void)
+{
+    free(output);
+    scene_tear_down();
+}
+
+TestSuite(upgrade, .fini = tear_down);
+
+static int64_t status_number(const char *key)
+{
+    (void)PARLEY("status --json");
+    json_t *status = json_loads(output, 0, NULL);
+    cr_assert_not_null(status, "%s", output);
+    int64_t number = json_integer_value(json_object_get(status, key));
+    json_decref(status);
+    return number;
+}
+
+static void expect_status(const char *text)
+{
+    (void)PARLEY("status");
+    cr_expect_not_null(strstr(output, text), "%s", output);
+}
+
+static void restart_front(unsigned front, bool old, const char *options)
+{
+    cluster_kill(&cluster, "chatd", front, SIGTERM);
+    acts_old = old;
+    cluster_restart_chatd_with(&cluster, front, options);
+    cluster_advance(5000);
+}
+
+/* The level stays for all but an hour of this many days, and rises in the next two hours. */
+static void expect_rise_after(uint64_t days)
+{
+    skip(days * DAY - HOUR);
+    cr_expect_eq(status_number("level"), LEVEL_FLOOR);
+    skip(2 * (uint64_t)HOUR);
+    cr_expect_eq(status_number("level"), LEVEL_MAX);
+}
+
+Test(upgrade, the_level_rises_on_the_date_that_status_gives_despite_restarts)
+{
+    set_up(1, 2, "on");
+    int64_t due_ms = status_number("upgrade_ms");
+    cr_expect_lt(llabs(due_ms - (time(NULL) * 1000 + 7 * (int64_t)DAY)), 5 * MINUTE);
+    expect_status("cluster level: 14; rises to 15 on 20");
+    skip(3 * (uint64_t)DAY);
+    restart_front(1, false, "");
+    cr_expect_eq(status_number("upgrade_ms"), due_ms);
+    expect_rise_after(4);
+    expect_status("cluster level: 15\n");
+    cr_expect_eq(status_number("upgrade_ms"), 0);
+    cr_expect_eq(PARLEY("audit --action cluster.upgrade"), 0);
+    cr_expect_not_null(strstr(output, "after the waiting period"), "%s", output);
+}
+
+Test(upgrade, the_longest_setting_of_any_front_end_applies)
+{
+    set_up(1, 2, "on");
+    restart_front(2, false, "--upgrade-days 30");
+    expect_rise_after(30);
+}
+
+Test(upgrade, an_old_front_end_prevents_it_and_starts_the_week_again)
+{
+    set_up(1, 2, "on");
+    restart_front(2, true, "");
+    acts_old = false; /* It stays old, because it publishes its session only after a change. */
+    skip(8 * (uint64_t)DAY);
+    expect_status("cluster level: 14; cannot rise while front-end old runs 0.5.0");
+    cr_expect_eq(PARLEY("cluster upgrade"), 10, "%s", output);
+    restart_front(2, false, "");
+    skip(0);
+    expect_rise_after(7);
+}
+
+Test(upgrade, a_rollback_that_no_new_front_end_saw_starts_the_week_again)
+{
+    set_up(1, 1, "on");
+    int64_t due_ms = status_number("upgrade_ms");
+    restart_front(1, true, ""); /* It stops before its first health check. */
+    cr_assert_eq(status_number("level"), LEVEL_FLOOR);
+    cluster_set_clock_forward(8 * (uint64_t)DAY);
+    restart_front(1, false, "");
+    skip(0);
+    cr_expect_gt(status_number("upgrade_ms"), due_ms + 8 * (int64_t)DAY);
+    expect_rise_after(7);
+}
+
+Test(upgrade, a_node_that_is_down_delays_it_only_until_it_returns)
+{
+    set_up(3, 1, "on");
+    cluster_kill(&cluster, "logd", 3, SIGTERM);
+    skip(8 * (uint64_t)DAY);
+    expect_status("cannot rise while node 3 is not responding");
+    cluster_restart_logd(&cluster, 3);
+    skip(0);
+    cr_expect_eq(status_number("level"), LEVEL_MAX);
+}
+
+Test(upgrade, a_clock_that_jumps_does_not_end_the_week_but_the_command_does)
+{
+    set_up(1, 1, "off");
+    skip(365 * (uint64_t)DAY);
+    cr_expect_eq(status_number("level"), LEVEL_FLOOR);
+    cr_expect_eq(PARLEY("cluster upgrade"), 0, "%s", output);
+    cr_expect_eq(status_number("level"), LEVEL_MAX);
+}
