@@ -193,7 +193,8 @@ static int save_fork_point(struct restore_job *job)
 }
 
 /* Partitions from different sources end at different times, so copies may disagree with their
- * sources. That is no reason to keep the cluster down. */
+ * sources. Data from an older release also needs the repair that `parley cluster upgrade` would
+ * have done. A failure is no reason to keep the cluster down. */
 static void repair_copies(struct task *task)
 {
     struct check check = {task, .options = &(struct check_options){.repair = true}};
@@ -223,7 +224,8 @@ static int restore_finish(struct restore_job *job)
     if (err == 0) err = timers_restore(link->task);
     if (err == 0) err = streams_mark_restored(job);
     if (err == 0) err = restore_find_returned(job);
-    if (err == 0 && job->mixed) repair_copies(link->task);
+    if (err == 0 && (job->mixed || level_is_unfinished(job->backup.level)))
+        repair_copies(link->task);
     if (err == 0) err = skip_notifications(link);
     record_end(link, audit, err);
     if (err != 0) return cluster_fail(err);

@@ -81,7 +81,7 @@ class Backup(ClusterCase):
         continued = cli("backup", "of-0.2", OLD, "--key=notepad")
         continued.want("a backup of 0.2 with such a key is continued", 0, "backup 2 ")
         listed = cli("backup", "list", "of-0.2", "--key=key-of-0.2")
-        listed.want("the folder keeps its key, so that 0.2 can use it after a rollback", 0, "UTC")
+        listed.want("the folder keeps its key", 0, "UTC")
 
     def select_by_time(self):
         verify = ["backup", "verify", "kept", KEY, "--until"]
