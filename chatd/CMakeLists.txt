@@ -24,6 +24,7 @@ add_library(parley_chat STATIC
   sweeps.c
   worker.c
   proto/args.c
+  proto/charset.c
   proto/error.c
   proto/frame.c
   proto/normalize.c

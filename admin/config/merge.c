@@ -5,6 +5,7 @@
 
 #include "admin/cli/output.h"
 #include "admin/config/ini.h"
+#include "chatd/proto/charset.h"
 #include "log/base/bytes.h"
 #include "raft/program/settings.h"
 
@@ -72,8 +73,11 @@ int merge_saved_settings(const char *path, struct slice saved)
     const char *file = basename(path);
     bool is_shared = strcmp(file, SHARED_FILE) == 0, is_chatd = strcmp(file, "chatd.ini") == 0;
     const char *daemon = is_chatd ? "chatd" : "logd";
-    struct buf lines = {0}, names = {0};
+    struct buf utf8 = {0}, lines = {0}, names = {0};
     int rv = 0;
+    /* Up to version 0.5, a settings file could be UTF-16, or have invalid bytes in its comments. */
+    (void)charset_decode(saved, charset_declared(saved, slice_str(""), CHARSET_UTF8), &utf8);
+    saved = buf_bytes(&utf8);
     if (is_shared || is_chatd) find_missing(path, saved, "chatd", &lines, &names);
     if (is_shared || fnmatch("logd*.ini", file, 0) == 0)
         find_missing(path, saved, "logd", &lines, &names);
@@ -86,6 +90,7 @@ int merge_saved_settings(const char *path, struct slice saved)
     else if (names.len > 0 && (rv = append(path, daemon, buf_bytes(&lines))) == 0)
         output_text("restored to %s: %.*s; restart %s to use them\n", path, (int)names.len,
                     (const char *)names.data, daemon);
+    buf_free(&utf8);
     buf_free(&lines);
     buf_free(&names);
     return rv;

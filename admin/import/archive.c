@@ -4,7 +4,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <iconv.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -13,6 +12,7 @@
 #include "chatd/files/file.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
+#include "log/base/escape.h"
 
 enum { DEPTH_MAX = 100 }; /* The deepest nesting of folders. */
 
@@ -24,69 +24,45 @@ int archive_fail(const struct archive *archive, const char *path, const char *wh
 
 /* ---- paths ---- */
 
-/* Convert `text` to another encoding, and store it in `out` as a C string. Returns false on
- * failure. */
-static bool convert(const char *text, const char *from, const char *to, struct buf *out)
-{
-    iconv_t converter = iconv_open(to, from);
-    if ((intptr_t)converter == -1) return false;
-    size_t in_bytes = strlen(text) + 1, out_bytes = 4 * in_bytes;
-    out->len = 0;
-    char *in = (char *)(uintptr_t)text, *at = (char *)buf_grow(out, out_bytes);
-    bool converted = iconv(converter, &in, &in_bytes, &at, &out_bytes) != (size_t)-1;
-    iconv_close(converter);
-    return converted;
-}
-
 void archive_path(const char *path, struct buf *out)
 {
-    struct buf decoded = {0};
     size_t from = out->len;
-    if (utf8_valid_bytes(slice_str(path)) < strlen(path) &&
-        convert(path, "CP437", "UTF-8", &decoded))
-        path = (const char *)decoded.data;
     while (starts_with(path, "./"))
         path += 2;
     text_nfkc(slice_str(path), out);
     for (size_t i = from; i < out->len; i++)
         if (out->data[i] == '\\') out->data[i] = '/'; /* Some Windows archivers use backslashes. */
     buf_u8(out, 0);
-    buf_free(&decoded);
 }
 
-/* Store `path` in `out` at offset `from`, and return whether the archive contains that path. */
-static bool try_path(struct archive *archive, const char *path, struct buf *out, size_t from)
+/* Like archive_path, for the name of a file. Returns false if it is invalid in archive->charset. A
+ * name in UTF-8 is never converted, because --encoding may be meant for the --emails file. */
+static bool path_of_name(const struct archive *archive, const char *name, struct buf *out)
 {
-    out->len = from;
-    archive_path(path, out);
-    return stage_row(archive->stage,
-                     stage_query(archive->stage,
-                                 "SELECT 1 FROM entries WHERE path = ?1 UNION ALL SELECT 1 FROM"
-                                 " entries WHERE path > ?1 || '/' AND path < ?1 || '0'",
-                                 "s", (const char *)out->data + from));
-}
-
-/* Try converting the path both to and from each legacy code page. The archiver may have encoded the
- * name in a code page, or an unzip tool may have wrongly decoded a UTF-8 name with one. */
-void archive_find(struct archive *archive, const char *path, struct buf *out)
-{
-    static const char *const CODE_PAGES[] = {"CP437", "CP850", "CP852", "CP866",  "CP932",
-                                             "CP936", "CP949", "CP950", "CP1251", "CP1252"};
-    struct buf other = {0};
-    size_t from = out->len;
-    bool found = try_path(archive, path, out, from), ascii = true;
-    for (const char *at = path; *at != '\0'; at++)
-        ascii &= (uint8_t)*at < 0x80;
-    for (size_t i = 0; i < ARRAY_COUNT(CODE_PAGES) && !found && !ascii; i++)
-        found = (convert(path, "UTF-8", CODE_PAGES[i], &other) &&
-                 try_path(archive, (const char *)other.data, out, from)) ||
-                (convert(path, CODE_PAGES[i], "UTF-8", &other) &&
-                 try_path(archive, (const char *)other.data, out, from));
-    if (!found) {
-        out->len = from;
-        archive_path(path, out);
+    struct buf utf8 = {0};
+    bool valid = true;
+    if (utf8_valid_bytes(slice_str(name)) < strlen(name)) {
+        valid = charset_decode(slice_str(name), archive->charset, &utf8);
+        buf_u8(&utf8, '\0');
+        name = (const char *)utf8.data;
     }
-    buf_free(&other);
+    archive_path(name, out);
+    buf_free(&utf8);
+    return valid;
+}
+
+/* Fail if a name in the zip file or folder `source` could not be converted. */
+static int check_names(const struct archive *archive, const char *source)
+{
+    if (archive->bad_name == NULL) return 0;
+    struct buf name = {0};
+    escape_text(slice_str(archive->bad_name), &name);
+    int rv = cli_fail(EXIT_FAILED,
+                      "%s: the file name \"%.*s\" is not in %s; name its encoding, as in "
+                      "--encoding cp850 (Western European), cp866 (Russian) or cp932 (Japanese)",
+                      source, (int)name.len, (const char *)name.data, archive->charset.name);
+    buf_free(&name);
+    return rv;
 }
 
 /* ---- listing ---- */
@@ -96,12 +72,14 @@ void archive_find(struct archive *archive, const char *path, struct buf *out)
 static void list(struct archive *archive, const char *name, int64_t place, const char *disk)
 {
     struct buf path = {0};
-    archive_path(name, &path);
+    bool valid = path_of_name(archive, name, &path);
     const char *text = (const char *)path.data;
     bool wanted = path.len > 1 && text[path.len - 2] != '/' && !starts_with(text, "__MACOSX/") &&
                   !starts_with(text, "._") && strstr(text, "/__MACOSX/") == NULL &&
                   strstr(text, "/._") == NULL;
-    if (wanted) {
+    if (wanted && !valid && archive->bad_name == NULL)
+        archive->bad_name = mem_string(slice_str(name));
+    if (wanted && valid) {
         stage_do(archive->stage, "INSERT OR IGNORE INTO entries(path, place, disk) VALUES(?, ?, ?)",
                  "sis", text, place, disk);
         if (place >= 0 && sqlite3_changes(archive->stage->db) == 0) {
@@ -150,7 +128,8 @@ int archive_add_folder(struct archive *archive, const char *folder)
     buf_put(&path, folder, strlen(folder) + 1);
     int code = walk(archive, &path, path.len, 0);
     buf_free(&path);
-    return code == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", folder, strerror(code));
+    return code == 0 ? check_names(archive, folder)
+                     : cli_fail(EXIT_FAILED, "%s: %s", folder, strerror(code));
 }
 
 static void list_zipped(void *archive, const char *name, int64_t place)
@@ -165,7 +144,7 @@ static int list_zip(struct archive *archive)
     sqlite3_stmt *odd = stage_query(
         archive->stage,
         "SELECT path FROM entries WHERE path GLOB '/*' OR '/' || path GLOB '*/../*'", "");
-    if (!stage_row(archive->stage, odd)) return 0;
+    if (!stage_row(archive->stage, odd)) return check_names(archive, archive->path);
     return archive_fail(archive, stage_text(odd, 0), "this path points outside the archive");
 }
 
@@ -178,7 +157,7 @@ static int list_file(struct archive *archive)
     if (begins && memcmp(magic, "PK", 2) == 0) return list_zip(archive);
     const char *slash = strrchr(archive->path, '/');
     list(archive, slash == NULL ? archive->path : slash + 1, -1, archive->path);
-    return 0;
+    return check_names(archive, archive->path);
 }
 
 int archive_open(struct archive *archive)
@@ -195,6 +174,7 @@ void archive_close(struct archive *archive)
 {
     if (archive->file != NULL) fclose(archive->file);
     free(archive->lines);
+    free(archive->bad_name);
 }
 
 /* ---- reading ---- */

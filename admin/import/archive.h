@@ -14,6 +14,7 @@
 
 #include "admin/cli/output.h"
 #include "admin/import/stage.h"
+#include "chatd/proto/charset.h"
 
 struct file;
 
@@ -27,23 +28,21 @@ struct archive {
     uint64_t strays;  /* The number of messages that were skipped because they have no chat. */
     uint64_t others;  /* The number of further exports in the archive, which are not read. */
     bool keep_public; /* The option --keep-public. */
-    FILE *file;       /* Private. The open archive file, or NULL if the archive is a folder. */
+    struct charset charset; /* The option --encoding, for file names that are not UTF-8. */
+    char *bad_name;         /* Private. The first file name that could not be converted, or NULL. */
+    FILE *file; /* Private. The open archive file, or NULL if the archive is a folder. */
 };
 
-/* Open the archive and list its files. The caller sets `stage` and `path` first, and calls
- * archive_close even on failure. */
+/* Open the archive and list its files. The caller sets `stage`, `path` and `charset` first,
+ * and calls archive_close even on failure. */
 MUST_CHECK int archive_open(struct archive *archive);
 /* Add the files in `folder` to the archive's list of files. */
 MUST_CHECK int archive_add_folder(struct archive *archive, const char *folder);
 void archive_close(struct archive *archive);
 
-/* Convert `path` to the form used in the `entries` table (Unicode NFKC, with / as the separator),
- * and append it to `out` with a NUL. A path that is not UTF-8 is decoded as code page 437, the
- * default for zip files. */
+/* Convert `path`, which is UTF-8, to the form used in the `entries` table (Unicode NFKC, with / as
+ * the separator), and append it to `out` with a NUL. */
 void archive_path(const char *path, struct buf *out);
-/* Like archive_path, but if the path is not in the archive, also try the legacy code pages that
- * Windows archivers use. */
-void archive_find(struct archive *archive, const char *path, struct buf *out);
 /* Whether the archive has this file. `path` must have been normalized with archive_path. */
 bool archive_has(struct archive *archive, const char *path);
 

@@ -1,46 +1,18 @@
 /* admin/import/csv.c -- see csv.h. */
 #include "admin/import/csv.h"
 
-#include <iconv.h>
-
 #include "chatd/accounts/text.h"
-#include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
-static const char *encoding_of(struct slice bytes, const char *code_page)
-{
-    const uint8_t *at = bytes.data;
-    if (bytes.len >= 2 && (at[1] == 0 || (at[0] == 0xff && at[1] == 0xfe))) return "UTF-16LE";
-    if (bytes.len >= 2 && (at[0] == 0 || (at[0] == 0xfe && at[1] == 0xff))) return "UTF-16BE";
-    return utf8_valid_bytes(bytes) == bytes.len ? "UTF-8" : code_page;
-}
-
-bool csv_is_unicode(struct slice bytes)
-{
-    return encoding_of(bytes, NULL) != NULL;
-}
-
-static bool convert(struct slice bytes, const char *code_page, struct buf *out)
-{
-    char *from = (char *)(uintptr_t)bytes.data;
-    /* One input byte can become three in UTF-8, as the euro sign does. */
-    size_t free_bytes = 3 * bytes.len;
-    iconv_t codes = iconv_open("UTF-8", encoding_of(bytes, code_page));
-    if (codes == (iconv_t)-1) return false;
-    char *to = (char *)buf_grow(out, free_bytes + 1);
-    bool good = bytes.len == 0 || iconv(codes, &from, &bytes.len, &to, &free_bytes) != (size_t)-1;
-    out->len = (size_t)(to - (char *)out->data);
-    iconv_close(codes);
-    return good && memchr(out->data, '\0', out->len) == NULL;
-}
-
 /* Append the file to `out` as a UTF-8 C string in which every line ends with LF. Returns false if
- * the file is not text. */
-static bool decode(struct slice bytes, const char *code_page, struct buf *out)
+ * the file is not text in `charset`. */
+static bool decode(struct slice bytes, struct charset charset, struct buf *out)
 {
     struct buf text = {0};
-    bool good = convert(bytes, code_page, &text);
-    for (size_t i = slice_starts(buf_bytes(&text), "\xef\xbb\xbf") ? 3 : 0; i < text.len; i++) {
+    bool good =
+        charset_decode(bytes, slice_starts(bytes, UTF8_BOM) ? CHARSET_UTF8 : charset, &text);
+    for (size_t i = 0; i < text.len; i++) {
+        good &= text.data[i] != '\0';
         if (text.data[i] == '\r' && i + 1 < text.len && text.data[i + 1] == '\n') continue;
         buf_u8(out, text.data[i] == '\r' ? '\n' : text.data[i]);
     }
@@ -105,12 +77,12 @@ static char *read_row(char *at, char separator, struct csv_row *row, uint64_t *l
     return at;
 }
 
-const char *csv_parse(struct slice bytes, const char *code_page,
+const char *csv_parse(struct slice bytes, struct charset charset,
                       void (*each)(void *arg, const struct csv_row *row), void *arg, uint64_t *line)
 {
     struct buf text = {0};
     struct csv_row row = {.line = 0};
-    const char *why = decode(bytes, code_page, &text) ? NULL : "not a text file; save it as CSV";
+    const char *why = decode(bytes, charset, &text) ? NULL : CSV_NOT_TEXT;
     char separator = separator_of((char *)text.data);
     uint64_t next_line = 1;
     for (char *at = (char *)text.data; why == NULL && *at != '\0';) {

@@ -163,42 +163,6 @@ static void take_row(void *arg, const struct csv_row *row)
 
 /* ---- the file ---- */
 
-struct score {
-    struct stage *stage;
-    int64_t users_count;
-};
-
-static void score_row(void *arg, const struct csv_row *row)
-{
-    struct score *score = arg;
-    for (unsigned i = 0; i < row->count; i++) {
-        const char *at = row->cells[i];
-        while (*at != '\0' && (unsigned char)*at < 0x80)
-            at++;
-        score->users_count += *at != '\0' && find_user(score->stage, row->cells[i]) != NULL;
-    }
-}
-
-/* Guess the file's code page, by choosing the one in which the most non-ASCII usernames match. On a
- * tie, the earlier one in the list wins. */
-static const char *choose_code_page(struct stage *stage, struct slice bytes)
-{
-    static const char *const PAGES[] = {"CP1252", "ISO-8859-1", "CP1250", "CP1251", "CP1253",
-                                        "CP1254", "CP1255",     "CP1256", "CP1257", "CP1258",
-                                        "CP874",  "CP932",      "CP936",  "CP949",  "CP950"};
-    const char *best = "ISO-8859-1";
-    int64_t best_count = -1;
-    for (size_t i = 0; i < ARRAY_COUNT(PAGES) && !csv_is_unicode(bytes); i++) {
-        struct score score = {.stage = stage};
-        uint64_t line;
-        if (csv_parse(bytes, PAGES[i], score_row, &score, &line) != NULL) continue;
-        if (score.users_count <= best_count) continue;
-        best = PAGES[i];
-        best_count = score.users_count;
-    }
-    return best;
-}
-
 /* Returns why the file cannot be read, or NULL. */
 static const char *read_file(const char *path, struct buf *out)
 {
@@ -215,7 +179,7 @@ static const char *read_file(const char *path, struct buf *out)
     return out->len > bytes_max ? "the file is larger than 64 MiB" : why;
 }
 
-int emails_read(struct stage *stage, const char *path)
+int emails_read(struct stage *stage, const char *path, struct charset charset)
 {
     struct mapping mapping = {.stage = stage, .path = path};
     struct buf bytes = {0};
@@ -224,15 +188,18 @@ int emails_read(struct stage *stage, const char *path)
     stage_do(stage, "CREATE INDEX people_mail ON people(mail COLLATE NOCASE)", "");
     stage_do(stage, "CREATE INDEX people_supplied ON people(supplied COLLATE NOCASE)", "");
     const char *why = read_file(path, &bytes);
-    if (why == NULL)
-        why = csv_parse(buf_bytes(&bytes), choose_code_page(stage, buf_bytes(&bytes)), take_row,
-                        &mapping, &line);
+    if (why == NULL) why = csv_parse(buf_bytes(&bytes), charset, take_row, &mapping, &line);
     buf_free(&bytes);
     if (mapping.ambiguity != NULL)
         return cli_fail(EXIT_FAILED,
                         "%s: line %" PRIu64
                         ": %s; keep two columns, with the header username,email",
                         path, mapping.line, mapping.ambiguity);
+    if (why != NULL && strcmp(why, CSV_NOT_TEXT) == 0)
+        return cli_fail(EXIT_FAILED,
+                        "%s: not a text file in %s; save it as CSV in UTF-8, or name its encoding, "
+                        "as in --encoding windows-1252 or --encoding utf-16",
+                        path, charset.name);
     if (why != NULL && line > 0)
         return cli_fail(EXIT_FAILED, "%s: line %" PRIu64 ": %s", path, line, why);
     if (why == NULL && !mapping.any_address)

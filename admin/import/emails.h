@@ -8,10 +8,11 @@
 #define ADMIN_IMPORT_EMAILS_H_
 
 #include "admin/import/stage.h"
+#include "chatd/proto/charset.h"
 
 /* Store the file's addresses in the `supplied` column of the staged users, and report the rows that
  * cannot be used. Returns 0, or an exit code after printing an error. */
-MUST_CHECK int emails_read(struct stage *stage, const char *path);
+MUST_CHECK int emails_read(struct stage *stage, const char *path, struct charset charset);
 
 /* The import report gives this reason for ignoring a row if the user already has another
  * address. */

@@ -199,15 +199,11 @@ static int import_direct(struct mattermost *from, json_t *channel)
  * export, which may or may not be relative to data/. */
 static void file_find(struct mattermost *from, const char *listed_path, struct buf *found)
 {
-    struct buf text = {0};
-    buf_str(&text, "data/");
-    archive_path(listed_path, &text);
-    archive_find(from->archive, (const char *)text.data, found);
-    if (!archive_has(from->archive, (const char *)found->data)) {
-        found->len = 0;
-        archive_find(from->archive, listed_path, found);
-    }
-    buf_free(&text);
+    buf_str(found, "data/");
+    archive_path(listed_path, found);
+    if (archive_has(from->archive, (const char *)found->data)) return;
+    found->len = 0;
+    archive_path(listed_path, found);
 }
 
 static void import_file(struct mattermost *from, const char *listed_path, json_t *files)

@@ -197,7 +197,7 @@ static int read_days(void *arg, json_t *chat)
     struct slack_chat days = {slack->archive, json_member_text(chat, "id"), pins_of(chat)};
     int64_t file = slack->stage->file, line = slack->stage->line;
     buf_printf(&listed, "%s%s%c", slack->folder, json_member_text(chat, slack->list->folder), 0);
-    archive_find(slack->archive, (const char *)listed.data, &folder);
+    archive_path((const char *)listed.data, &folder);
     /* Subfolders are left alone, or a channel named "teams" would get every workspace's files. */
     while (rv == 0) {
         sqlite3_stmt *row =

@@ -11,7 +11,7 @@
 #include "admin/import/report.h"
 
 struct import_options {
-    const char *files, *emails, *report, *replace;
+    const char *files, *emails, *encoding, *report, *replace;
     bool unconfirmed, keep_public, dry_run;
 };
 
@@ -21,6 +21,10 @@ static const struct command_option OPTIONS[] = {
     {"emails", "FILE",
      "Read missing email addresses from this CSV file of user ids or usernames, and addresses",
      OPTION_NONEMPTY(import_options, emails)},
+    {"encoding", "NAME",
+     "Read the --emails file and file names in this encoding, such as windows-1252 (default: "
+     "UTF-8)",
+     OPTION_NONEMPTY(import_options, encoding)},
     {"unconfirmed", NULL, "Also match accounts by email addresses that are not confirmed",
      OPTION_FLAG(import_options, unconfirmed)},
     {"keep-public", NULL,
@@ -85,13 +89,22 @@ static int stage_fail(const struct import *import)
 static int read_archive(struct import *import, const struct import_options *options)
 {
     struct archive *archive = &import->archive;
+    struct charset charset = CHARSET_UTF8;
+    if (options->encoding[0] != '\0' && !charset_named(slice_str(options->encoding), &charset))
+        return cli_fail(
+            EXIT_USAGE,
+            "--encoding: unknown encoding \"%s\"; use a name such as windows-1252, cp866, "
+            "Shift_JIS or utf-16",
+            options->encoding);
+    archive->charset = charset.wide ? CHARSET_UTF8 : charset; /* File names cannot be UTF-16. */
     int rv = archive_open(archive);
     if (rv == 0) rv = source_recognize(archive, &import->source);
     if (import->stage.err != 0) return stage_fail(import);
     if (rv == 0 && options->files[0] != '\0') rv = archive_add_folder(archive, options->files);
     if (rv == 0) rv = import->source->read(archive);
     if (rv == 0) owners_assign(&import->stage);
-    if (rv == 0 && options->emails[0] != '\0') rv = emails_read(&import->stage, options->emails);
+    if (rv == 0 && options->emails[0] != '\0')
+        rv = emails_read(&import->stage, options->emails, charset);
     if (rv == 0) report_count_read(import);
     return import->stage.err != 0 ? stage_fail(import) : rv;
 }
@@ -179,11 +192,13 @@ static int check_complete(const struct import *import)
                         "each export by itself. %s",
                         PLURAL(import->archive.others), import->archive.path, rest);
     if (import->archive.strays > 0)
-        return cli_fail(EXIT_FAILED,
-                        "skipped %" PRIu64
-                        " message%s whose chat is not listed in %s. %s. "
-                        "Importing a complete export later adds what is missing",
-                        PLURAL(import->archive.strays), import->archive.path, rest);
+        return cli_fail(
+            EXIT_FAILED,
+            "skipped %" PRIu64
+            " message%s whose chat is not listed in %s. %s. "
+            "Importing a complete export later adds what is missing. If the report shows "
+            "garbled folder names, import the original zip file, or use another --encoding",
+            PLURAL(import->archive.strays), import->archive.path, rest);
     if (import->count.chats_other == 0) return 0;
     return cli_fail(EXIT_FAILED,
                     "left %" PRIu64

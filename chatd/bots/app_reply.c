@@ -30,7 +30,7 @@ static bool member_name(void *arg, struct slice user, struct buf *name)
     return item.value.len > 0;
 }
 
-int app_reply_read(struct task *task, struct slice body, struct app_reply *reply)
+int app_reply_read(struct task *task, struct slice body, struct slice type, struct app_reply *reply)
 {
     reply->message = task_alloc_with(task, sizeof(*reply->message), slack_free);
     struct action_server server;
@@ -40,7 +40,7 @@ int app_reply_read(struct task *task, struct slice body, struct app_reply *reply
     const struct slack_reader reader = {.name_of = reply->mentions ? member_name : NULL,
                                         .arg = &(struct name_lookup){task, reply->chat},
                                         .clickable = reply->clickable};
-    return slack_read_with(body, &reader, reply->message);
+    return slack_read_with(body, type, &reader, reply->message);
 }
 
 struct slice app_reply_body(struct task *task, const struct app_reply *reply)

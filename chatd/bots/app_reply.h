@@ -17,9 +17,10 @@ struct app_reply {
     bool clickable;                /* Set by app_reply_read if the bot has a server for clicks. */
 };
 
-/* Parse `body` into reply->message. This may suspend the task. Returns the errors of slack_read,
- * which leave the message empty, or those of db.h. */
-MUST_CHECK int app_reply_read(struct task *task, struct slice body, struct app_reply *reply);
+/* Parse `body`, whose Content-Type is `type`, into reply->message. This may suspend the task.
+ * Returns the errors of slack_read, which leave the message empty, or those of db.h. */
+MUST_CHECK int app_reply_read(struct task *task, struct slice body, struct slice type,
+                              struct app_reply *reply);
 /* The body of the message, as a JSON object in the task's memory. */
 struct slice app_reply_body(struct task *task, const struct app_reply *reply);
 /* Post the message as the bot, and return the response of the `send` operation. */

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 #include "chatd/bots/bot.h"
+#include "chatd/bots/payload.h"
 #include "chatd/bots/slack.h"
 #include "chatd/net/http_head.h"
 #include "chatd/proto/json.h"
@@ -187,11 +188,17 @@ static int route_hook(struct rpc *rpc)
         return 0;
     }
     budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * SLACK_READ_NS);
-    int err = slack_read(rpc->http->body, &hook->message);
-    if (err != 0)
-        finish(hook, 400, err == ERR_NOT_FOUND ? "no_text" : "invalid_payload");
-    else
+    struct slice type = http_head_field(rpc->http->head, HTTP_CONTENT_TYPE);
+    int err = slack_read(rpc->http->body, type, &hook->message);
+    if (err == 0) {
         lookup_start(hook);
+    } else if (err == ERR_NOT_FOUND) {
+        finish(hook, 400, "no_text");
+    } else {
+        struct buf *why = task_buf(rpc->task);
+        payload_explain(rpc->http->body, type, why);
+        finish(hook, 400, (const char *)why->data);
+    }
     return 0;
 }
 

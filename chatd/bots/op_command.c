@@ -172,12 +172,12 @@ static int call_server(struct rpc *rpc, const struct slash_command *command,
     if (request.status < 200 || request.status > 299)
         return command_fail(rpc, FAULT_UNKNOWN, "the command's server returned HTTP ",
                             task_format(rpc->task, "%d", request.status).data);
-    struct slice body = buf_bytes(&request.answer);
+    struct slice body = buf_bytes(&request.answer), type = slice_str(request.type);
     answer->bot = command->bot;
     answer->mentions = is_slack_key(command->key);
-    err = app_reply_read(rpc->task, body, answer);
+    err = app_reply_read(rpc->task, body, type, answer);
     if (err == ERR_CORRUPT)
-        slack_plain(body, !is_slack_key(command->key), answer->message);
+        slack_plain(body, type, !is_slack_key(command->key), answer->message);
     else if (err != 0 && err != ERR_NOT_FOUND)
         return command_fail(rpc, FAULT_UNKNOWN, "the command's response was lost", "");
     return 0;

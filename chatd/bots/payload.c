@@ -3,9 +3,7 @@
  *     find the JSON in the form -> convert it to UTF-8 -> repair its syntax -> parse it */
 #include "chatd/bots/payload.h"
 
-#include <iconv.h>
-
-#include "chatd/proto/out.h"
+#include "chatd/proto/charset.h"
 #include "chatd/slack/chars.h"
 
 enum {
@@ -15,52 +13,6 @@ enum {
 };
 
 #define REPLACEMENT "\xef\xbf\xbd"
-
-/* ---- encodings ---- */
-
-/* Convert the longest valid prefix of `text` with `decoder`, and append it to `out`. Returns true
- * if all of `text` was valid. */
-static bool recode(iconv_t decoder, struct slice text, struct buf *out)
-{
-    char *in = (char *)(uintptr_t)text.data;
-    size_t room = 3 * text.len;
-    char *to = (char *)buf_grow(out, room);
-    if (decoder != (iconv_t)-1) (void)iconv(decoder, &in, &text.len, &to, &room);
-    out->len -= room;
-    return text.len == 0;
-}
-
-void payload_text(struct slice text, struct buf *out)
-{
-    size_t valid = utf8_valid_bytes(text);
-    iconv_t decoder = valid == text.len ? (iconv_t)-1 : iconv_open("UTF-8", "WINDOWS-1252");
-    for (; valid < text.len; valid = utf8_valid_bytes(text)) {
-        size_t end = valid + 1;
-        buf_put(out, text.data, valid);
-        /* These bytes start UTF-8 emoji and symbols. If continuation bytes follow, assume that a
-         * tool such as `head -c` truncated the character. Otherwise the byte is a Latin-1
-         * letter. */
-        if (is_one_of(byte_at(text, valid), "\xf0\xe2\xed"))
-            while (end < valid + 3 && is_continuation(byte_at(text, end)))
-                end++;
-        if (end > valid + 1 || !recode(decoder, slice_range(text, valid, end), out))
-            buf_str(out, REPLACEMENT);
-        text = slice_from(text, end);
-    }
-    buf_append(out, text);
-    if (decoder != (iconv_t)-1) iconv_close(decoder);
-}
-
-/* Strip a byte order mark, and convert UTF-16, which Windows PowerShell writes, to UTF-8. */
-static struct slice without_byte_order_mark(struct slice body, struct buf *scratch)
-{
-    (void)slice_after(body, "\xef\xbb\xbf", &body);
-    if (!slice_starts(body, "\xff\xfe") && !slice_starts(body, "\xfe\xff")) return body;
-    iconv_t decoder = iconv_open("UTF-8", "UTF-16");
-    (void)recode(decoder, body, scratch);
-    if (decoder != (iconv_t)-1) iconv_close(decoder);
-    return buf_bytes(scratch);
-}
 
 /* ---- JSON ---- */
 
@@ -154,23 +106,32 @@ static json_t *load(const struct buf *json)
     return json_loadb((const char *)json->data, json->len, JSON_DECODE_INT_AS_REAL, NULL);
 }
 
-/* Repair and parse a JSON object. If `in_form` is set, other form fields may follow the object. */
+/* Repair and parse a JSON object in UTF-8. If `in_form` is set, other form fields may follow it. */
 static json_t *parse_object(struct slice text, bool in_form, bool *incomplete)
 {
-    struct buf utf8 = {0}, json = {0};
+    struct buf json = {0};
     json_t *tree = NULL;
     text = trimmed(text);
     *incomplete = false;
     if (byte_at(text, 0) != '{') return NULL;
-    payload_text(text, &utf8);
-    size_t end = repair(buf_bytes(&utf8), &json, incomplete);
-    if (end == utf8.len || (in_form && end < utf8.len)) tree = load(&json);
-    buf_free(&utf8);
+    size_t end = repair(text, &json, incomplete);
+    if (end == text.len || (in_form && end < text.len)) tree = load(&json);
     buf_free(&json);
     return tree;
 }
 
 /* ---- forms ---- */
+
+/* Parse the JSON object at the start of a form field. Convert it first, because in charsets such
+ * as Shift_JIS, the byte of a backslash can be part of another character. */
+static json_t *parse_field(struct slice value, struct charset charset, bool *incomplete)
+{
+    struct buf text = {0};
+    (void)charset_decode(value, charset, &text);
+    json_t *tree = parse_object(buf_bytes(&text), true, incomplete);
+    buf_free(&text);
+    return tree;
+}
 
 /* Decode a form value. The value may not be URL-encoded at all, because `curl -d` does no encoding.
  * So keep any % that does not start an escape, and turn + into a space only if the value looks
@@ -192,7 +153,7 @@ static void form_decode(struct slice value, struct buf *out)
 
 /* Parse the form's `payload` field. Its value extends to the end of the JSON object, not to the
  * next &, because the object may contain an unencoded &. */
-static json_t *parse_form(struct slice body, bool *incomplete)
+static json_t *parse_form(struct slice body, struct charset charset, bool *incomplete)
 {
     struct buf decoded = {0};
     if (!slice_starts_nocase(body, "%7B"))
@@ -200,9 +161,9 @@ static json_t *parse_form(struct slice body, bool *incomplete)
             (void)slice_split(&body, '&');
     if (body.len == 0) return NULL;
     form_decode(body, &decoded);
-    json_t *tree = parse_object(buf_bytes(&decoded), true, incomplete);
+    json_t *tree = parse_field(buf_bytes(&decoded), charset, incomplete);
     buf_free(&decoded);
-    return tree != NULL ? tree : parse_object(body, true, incomplete);
+    return tree != NULL ? tree : parse_field(body, charset, incomplete);
 }
 
 /* Return the text after the first occurrence of `needle`, or an empty slice if it is not found. */
@@ -214,24 +175,46 @@ static struct slice after(struct slice text, const char *needle)
                                 : (size_t)(found - (const char *)text.data) + strlen(needle));
 }
 
-static json_t *parse_multipart(struct slice body, bool *incomplete)
+/* Parse the part named `payload`. Its own headers may declare a charset. */
+static json_t *parse_multipart(struct slice body, struct charset charset, bool *incomplete)
 {
-    struct buf scratch = {0};
-    struct slice part = after(body, " name=\"payload\"");
-    if (part.len == 0) part = after(body, " name=payload");
-    part = without_byte_order_mark(after(part, "\r\n\r\n"), &scratch);
-    json_t *tree = parse_object(part, true, incomplete);
-    buf_free(&scratch);
+    while (body.len > 0) {
+        struct slice part = after(body, "\r\n\r\n");
+        struct slice headers = slice_range(body, 0, body.len - part.len);
+        if (after(headers, " name=\"payload\"").len > 0 || after(headers, " name=payload").len > 0)
+            return parse_field(part, charset_declared(part, headers, charset), incomplete);
+        body = after(part, "\r\n--");
+    }
+    return NULL;
+}
+
+json_t *payload_parse(struct slice body, struct slice type, bool *incomplete)
+{
+    struct charset charset = charset_declared(body, type, CHARSET_UTF8);
+    struct buf utf8 = {0};
+    (void)charset_decode(body, charset, &utf8);
+    struct slice text = trimmed(buf_bytes(&utf8));
+    /* A form is split as bytes, because its charset also applies to what its % escapes stand for.
+     */
+    (void)slice_after(body, UTF8_BOM, &body);
+    struct slice form = charset.wide ? text : trimmed(body);
+    if (charset.wide) charset = CHARSET_UTF8;
+    json_t *tree = byte_at(text, 0) == '{'    ? parse_object(text, false, incomplete)
+                   : slice_starts(text, "--") ? parse_multipart(form, charset, incomplete)
+                                              : parse_form(form, charset, incomplete);
+    buf_free(&utf8);
     return tree;
 }
 
-json_t *payload_parse(struct slice body, bool *incomplete)
+void payload_explain(struct slice body, struct slice type, struct buf *out)
 {
-    struct buf scratch = {0};
-    body = trimmed(without_byte_order_mark(body, &scratch));
-    json_t *tree = byte_at(body, 0) == '{'    ? parse_object(body, false, incomplete)
-                   : slice_starts(body, "--") ? parse_multipart(body, incomplete)
-                                              : parse_form(body, incomplete);
-    buf_free(&scratch);
-    return tree;
+    struct charset charset = charset_declared(body, type, CHARSET_UTF8);
+    bool has_nul = body.len > 0 && memchr(body.data, '\0', body.len) != NULL;
+    buf_str(out, "invalid_payload");
+    if (charset.wide || has_nul)
+        buf_printf(out,
+                   ": the body is not JSON when read as %s; send UTF-8, or declare the body's "
+                   "real charset in Content-Type",
+                   charset.name);
+    buf_u8(out, '\0');
 }

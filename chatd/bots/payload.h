@@ -3,8 +3,9 @@
  * Shell scripts often produce invalid JSON, because they paste text into a template. Their alerts
  * must still get through, so the parser repairs unambiguous syntax errors.
  * Format: JSON, or a URL-encoded or multipart form with JSON in its field `payload`. The JSON may
- *         be UTF-16 or Windows-1252, and may have single quotes, trailing commas, and raw line
- *         breaks, stray backslashes or half an emoji in its strings.
+ *         have single quotes, trailing commas, and raw line breaks, stray backslashes or half an
+ *         emoji in its strings. It is in the declared charset, or in UTF-8 if that is missing or
+ *         unknown. Invalid bytes become U+FFFD.
  * Bounds: values beyond a fixed number or depth are dropped, which bounds the memory of
  *         the tree and the parser's stack.
  * Thread: any; no state. Tests: slack_test, slack_fuzz. */
@@ -15,11 +16,12 @@
 
 #include "log/base/codec.h"
 
-/* Return the body's JSON object, which the caller owns, or NULL if there is none. *incomplete is
- * set if part of the object was dropped. */
-json_t *payload_parse(struct slice body, bool *incomplete);
+/* Return the body's JSON object, which the caller owns, or NULL if there is none. `type` is the
+ * body's Content-Type, and may be empty. *incomplete is set if part of the object was dropped. */
+json_t *payload_parse(struct slice body, struct slice type, bool *incomplete);
 
-/* Append text as UTF-8. Bytes that are not UTF-8 are treated as Windows-1252. */
-void payload_text(struct slice text, struct buf *out);
+/* Append the error for a body that payload_parse refused, as a C string. This is Slack's
+ * "invalid_payload", followed by advice if the charset is the likely cause. */
+void payload_explain(struct slice body, struct slice type, struct buf *out);
 
 #endif /* CHATD_BOTS_PAYLOAD_H_ */

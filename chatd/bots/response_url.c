@@ -8,7 +8,9 @@
 
 #include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
+#include "chatd/bots/payload.h"
 #include "chatd/db/access_rows.h"
+#include "chatd/net/http_head.h"
 #include "log/base/bytes.h"
 
 #define RESPONSE_PATH "/hooks/commands/"
@@ -170,7 +172,13 @@ static int read_response(struct rpc *rpc, const struct invocation *to, struct ap
                          const char **why)
 {
     budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * SLACK_READ_NS);
-    int err = app_reply_read(rpc->task, rpc->http->body, reply);
+    struct slice type = http_head_field(rpc->http->head, HTTP_CONTENT_TYPE);
+    int err = app_reply_read(rpc->task, rpc->http->body, type, reply);
+    if (err == ERR_CORRUPT) {
+        struct buf *text = task_buf(rpc->task);
+        payload_explain(rpc->http->body, type, text);
+        *why = (const char *)text->data;
+    }
     struct slack_message *message = reply->message;
     if (to->message == 0 && message->deletes && err == ERR_NOT_FOUND)
         *why = "invalid_payload: Parley supports delete_original only after a click";

@@ -5,6 +5,7 @@
 
 #include "chatd/bots/payload.h"
 #include "chatd/db/user_groups.h"
+#include "chatd/proto/charset.h"
 #include "chatd/proto/ids.h"
 #include "chatd/proto/json.h"
 #include "chatd/slack/convert.h"
@@ -110,7 +111,7 @@ static void parse_quoted_lists(json_t *tree, bool *incomplete)
         buf_append(&wrapped, slice_str("{\"list\":"));
         buf_append(&wrapped, text);
         buf_u8(&wrapped, '}');
-        json_t *parsed = payload_parse(buf_bytes(&wrapped), &cut);
+        json_t *parsed = payload_parse(buf_bytes(&wrapped), slice_str(""), &cut);
         json_t *list = json_object_get(parsed, "list");
         if (json_is_array(list)) json_object_set(tree, FIELDS[i], list);
         *incomplete |= cut;
@@ -134,11 +135,12 @@ static bool is_set(const json_t *flag)
     return json_is_true(flag) || json_is_text(flag, "true");
 }
 
-int slack_read_with(struct slice body, const struct slack_reader *reader, struct slack_message *out)
+int slack_read_with(struct slice body, struct slice type, const struct slack_reader *reader,
+                    struct slack_message *out)
 {
     struct slack_controls controls = {0};
     bool incomplete = false;
-    json_t *tree = payload_parse(body, &incomplete);
+    json_t *tree = payload_parse(body, type, &incomplete);
     if (tree == NULL) return ERR_CORRUPT;
     parse_quoted_lists(tree, &incomplete);
     expand_markdown_text(tree);
@@ -160,15 +162,15 @@ int slack_read_with(struct slice body, const struct slack_reader *reader, struct
     return 0;
 }
 
-int slack_read(struct slice body, struct slack_message *out)
+int slack_read(struct slice body, struct slice type, struct slack_message *out)
 {
-    return slack_read_with(body, &(struct slack_reader){0}, out);
+    return slack_read_with(body, type, &(struct slack_reader){0}, out);
 }
 
-void slack_plain(struct slice text, bool markdown, struct slack_message *out)
+void slack_plain(struct slice body, struct slice type, bool markdown, struct slack_message *out)
 {
     struct buf utf8 = {0};
-    payload_text(text, &utf8);
+    (void)charset_decode(body, charset_declared(body, type, CHARSET_UTF8), &utf8);
     if (markdown) {
         *out = (struct slack_message){.all = false};
         markdown_convert(buf_bytes(&utf8), SLACK_TEXT_BYTES_MAX, &out->text);

@@ -28,9 +28,10 @@ struct slack_message {
     struct slack_controls controls;
 };
 
-/* Parse a message. Returns ERR_CORRUPT if the body is not in Slack's format, and ERR_NOT_FOUND if
- * it has no text. After an error there is nothing to free. */
-MUST_CHECK int slack_read(struct slice body, struct slack_message *out);
+/* Parse a message. `type` is its Content-Type, and may be empty. Returns ERR_CORRUPT if the body is
+ * not in Slack's format, and ERR_NOT_FOUND if it has no text. After an error there is nothing to
+ * free. */
+MUST_CHECK int slack_read(struct slice body, struct slice type, struct slack_message *out);
 
 /* Append a user's display name and return true, or return false if there is none. */
 typedef bool (*slack_name_fn)(void *arg, struct slice user, struct buf *name);
@@ -42,12 +43,12 @@ struct slack_reader {
     bool clickable; /* Buttons and menus become the message's `controls`, not only labels. */
 };
 /* Like slack_read. After ERR_NOT_FOUND, out->deletes is still set. */
-MUST_CHECK int slack_read_with(struct slice body, const struct slack_reader *reader,
-                               struct slack_message *out);
+MUST_CHECK int slack_read_with(struct slice body, struct slice type,
+                               const struct slack_reader *reader, struct slack_message *out);
 
 /* Convert a body that is plain text. It is parsed as Parley's Markdown if `markdown` is set, and as
  * Slack's mrkdwn otherwise. The resulting message may be empty. */
-void slack_plain(struct slice text, bool markdown, struct slack_message *out);
+void slack_plain(struct slice body, struct slice type, bool markdown, struct slack_message *out);
 
 void slack_free(void *message); /* Frees what a struct slack_message holds. */
 

@@ -11,12 +11,15 @@
 #include "chatd/bots/payload.h"
 #include "chatd/bots/slack_event.h"
 #include "chatd/net/http_head.h"
+#include "chatd/proto/charset.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 
 enum {
     RETRY_MS = 1000,
+    /* No method has nearly as many arguments. Each one takes a call to charset_decode. */
+    FORM_FIELDS_MAX = 1000,
     NAME_BYTES_MAX = 1024, /* The limit for a channel name; longer than any group title. */
 };
 
@@ -34,7 +37,7 @@ static int refuse(struct rpc *rpc, const char *error)
 
 /* The arguments of a request, in the task's memory. */
 struct api_args {
-    struct slice json; /* All the arguments, as a JSON object. */
+    struct slice json; /* All the arguments, as a JSON object in UTF-8. */
     struct slice token, channel, thread_ts, ts, user;
     bool broadcast;
     bool has_two_texts; /* `markdown_text` comes with `text` or `blocks`. */
@@ -42,12 +45,16 @@ struct api_args {
 
 /* Convert a URL-encoded form to a JSON object. Arguments such as `blocks` are already JSON text in
  * the form. Returns an empty slice if the form is malformed. */
-static struct slice form_to_json(struct task *task, struct slice form)
+static struct slice form_to_json(struct task *task, struct slice form, struct charset charset)
 {
-    struct buf *name = task_buf(task), *value = task_buf(task), *json = task_buf(task);
+    struct buf *name = task_buf(task), *value = task_buf(task), *utf8 = task_buf(task);
+    struct buf *json = task_buf(task);
     out_object(json);
-    for (; http_query_next(&form, name, value); name->len = value->len = 0) {
-        struct slice key = buf_bytes(name), text = buf_bytes(value);
+    for (unsigned i = 0; i < FORM_FIELDS_MAX; i++) {
+        name->len = value->len = utf8->len = 0;
+        if (!http_query_next(&form, name, value)) break;
+        (void)charset_decode(buf_bytes(value), charset, utf8);
+        struct slice key = buf_bytes(name), text = buf_bytes(utf8);
         bool flag = slice_is(key, "mrkdwn") || slice_is(key, "link_names") ||
                     slice_is(key, "reply_broadcast");
         if (key.len == 0 || text.len == 0) continue;
@@ -70,7 +77,8 @@ static struct slice form_to_json(struct task *task, struct slice form)
 static void add_query(struct task *task, struct slice query, json_t *tree, struct api_args *args)
 {
     bool incomplete;
-    json_t *more = payload_parse(form_to_json(task, query), &incomplete);
+    json_t *more =
+        payload_parse(form_to_json(task, query, CHARSET_UTF8), slice_str(""), &incomplete);
     (void)json_object_del(more, "token");
     if (json_object_size(more) > 0 && json_object_update_missing(tree, more) == 0) {
         char *text = json_dumps(tree, JSON_COMPACT);
@@ -85,7 +93,7 @@ static void add_query(struct task *task, struct slice query, json_t *tree, struc
 static bool read_args(struct task *task, struct slice query, struct api_args *args)
 {
     bool incomplete;
-    json_t *tree = payload_parse(args->json, &incomplete);
+    json_t *tree = payload_parse(args->json, slice_str(""), &incomplete);
     if (tree == NULL) return false;
     if (query.len > 0 && !incomplete) add_query(task, query, tree, args);
     const json_t *broadcast = json_object_get(tree, "reply_broadcast");
@@ -183,7 +191,7 @@ static bool content_refused(struct rpc *rpc, const struct api_args *args, struct
                             bool is_private)
 {
     if (args->has_two_texts) return refused(rpc, "markdown_text_conflict");
-    int err = app_reply_read(rpc->task, args->json, reply);
+    int err = app_reply_read(rpc->task, args->json, slice_str(""), reply);
     if (err == ERR_CORRUPT || err == ERR_NOT_FOUND) return refused(rpc, "no_text");
     if (err != 0) return failed_for_now(rpc, 503, 0);
     struct app_refusal refusal = app_reply_check(rpc->task, reply, is_private);
@@ -348,9 +356,17 @@ static int serve(struct rpc *rpc, const struct api_args *args)
 static int route_api(struct rpc *rpc)
 {
     struct slice body = rpc->http->body;
-    bool is_json = slice_starts_nocase(http_head_field(rpc->http->head, HTTP_CONTENT_TYPE),
-                                       "application/json");
-    struct api_args args = {.json = is_json && body.len > 0 ? body : form_to_json(rpc->task, body)};
+    struct slice type = http_head_field(rpc->http->head, HTTP_CONTENT_TYPE);
+    struct charset charset = charset_declared(body, type, CHARSET_UTF8);
+    bool is_json = slice_starts_nocase(type, "application/json");
+    struct api_args args = {0};
+    if (is_json && body.len > 0) {
+        struct buf *utf8 = task_buf(rpc->task);
+        (void)charset_decode(body, charset, utf8);
+        args.json = buf_bytes(utf8);
+    } else {
+        args.json = form_to_json(rpc->task, body, charset);
+    }
     budget_charge(budgets_payer(&rpc->worker->budgets), body.len * SLACK_READ_NS);
     if (read_args(rpc->task, rpc->http->query, &args)) return serve(rpc, &args);
     return refuse(rpc, is_json ? "invalid_json" : "invalid_form_data");

@@ -5,19 +5,15 @@
 #include "chatd/previews/page.h"
 
 #include <libxml/HTMLparser.h>
-#include <stdlib.h>
 #include <strings.h>
 
-#include "chatd/previews/decode.h"
+#include "chatd/proto/charset.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
 
 enum {
     TAG_BYTES = 4096,
     TAGS_BYTES = 32 * 1024,
-    /* Some pages must be converted to UTF-8 before their tags can be found. At most this many bytes
-     * are converted. */
-    DECODE_BYTES_MAX = 128 * 1024,
 };
 
 /* The meta tags for each field, in order of preference. */
@@ -74,54 +70,25 @@ static void tags_extract(struct slice html, struct buf *out)
     }
 }
 
-/* Return the page's character set, or NULL if the tags are already UTF-8. Try to detect it from the
- * content first, because the declared charset is often wrong. */
-static const char *charset_of(struct slice html, struct slice tags, const char *type,
-                              char label[CHARSET_BYTES])
+/* Return the charset that the page's meta tags declare, or UTF-8. */
+static struct charset charset_of_tags(struct slice html)
 {
-    if (slice_starts(html, "\xFF\xFE")) return "UTF-16LE";
-    if (slice_starts(html, "\xFE\xFF")) return "UTF-16BE";
-    if (slice_starts(html, "\xEF\xBB\xBF")) return "UTF-8";
-    if (tags.len == 0)
-        return decode_find_charset(type, label) && starts_with(label, "UTF-16") ? label : NULL;
-    if (memmem(tags.data, tags.len, "\x1B$B", 3) != NULL) return "ISO-2022-JP-3";
-    if (utf8_valid_bytes(tags) == tags.len) return NULL;
-
-    /* Many servers declare every page as UTF-8 or Latin-1 in Content-Type. For those two, prefer
-     * the charset in the page's meta tag. */
-    bool named = decode_find_charset(type, label);
-    if (!named || starts_with(label, "UTF-") || strcmp(label, "CP1252") == 0) {
-        char own[CHARSET_BYTES], *text = mem_string(tags);
-        if (decode_find_charset(text, own) && !(named && starts_with(own, "UTF-"))) {
-            memcpy(label, own, strlen(own) + 1);
-            named = true;
-        }
-        free(text);
-    }
-    return named && !starts_with(label, "UTF-16") ? label : "CP1252";
+    struct buf tags = {0};
+    tags_extract(html, &tags);
+    struct charset charset = charset_declared(html, buf_bytes(&tags), CHARSET_UTF8);
+    buf_free(&tags);
+    /* A tag that can be read as ASCII is wrong if it declares UTF-16. */
+    return charset.wide ? CHARSET_UTF8 : charset;
 }
 
-/* Write the title and the meta tags to `out`, as UTF-8. */
+/* Write the title and the meta tags to `out`, as UTF-8. Convert the page first, because in some
+ * charsets a byte such as < or " can be part of another character. */
 static void tags_decode(struct slice html, const char *type, struct buf *out)
 {
-    char label[CHARSET_BYTES];
     struct buf text = {0};
-    tags_extract(html, &text);
-    const char *charset = charset_of(html, buf_bytes(&text), type, label);
-    if (charset == NULL) {
-        *out = text;
-        return;
-    }
-    if (starts_with(charset, "UTF-16") || starts_with(charset, "ISO-2022")) {
-        /* Decode first, because in these encodings a byte such as < or " can be part of another
-         * character. */
-        text.len = 0;
-        if (html.len > DECODE_BYTES_MAX) html.len = DECODE_BYTES_MAX;
-        decode_text(html, charset, &text);
-        tags_extract(buf_bytes(&text), out);
-    } else {
-        decode_text(buf_bytes(&text), charset, out);
-    }
+    struct charset charset = charset_declared(html, slice_str(type), charset_of_tags(html));
+    (void)charset_decode(html, charset, &text);
+    tags_extract(buf_bytes(&text), out);
     buf_free(&text);
 }
 

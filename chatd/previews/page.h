@@ -16,7 +16,8 @@ struct page {
     struct buf fields[PAGE_FIELDS];
 };
 
-/* Extract the metadata from `html`, which may be truncated. `type` is the page's Content-Type. */
+/* Extract the metadata from `html`, which may be truncated. `type` is the page's Content-Type.
+ * If it declares no charset, the page's meta tags may. The default is UTF-8. */
 void page_read(struct slice html, const char *type, struct page *out);
 void page_free(struct page *page);
 

@@ -1,15 +1,17 @@
 /* raft/program/settings.c -- see settings.h.
  *
- * The bytes become UTF-8 first, then lines; a setting is given away when the line behind it shows
+ * The bytes are split into lines; a setting is given away when the line behind it shows
  * that it does not go on. */
 #include "raft/program/settings.h"
 
 #include <ctype.h>
 #include <errno.h>
-#include <iconv.h>
+#include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+
+#include "log/base/bytes.h"
 
 struct parser {
     setting_cb take;
@@ -166,19 +168,11 @@ static int line_take(struct parser *parser, char *line)
 
 /* ---- the file ---- */
 
-/* Append bytes, which are of this code, to out as UTF-8. */
-static bool convert(const char *from, struct slice bytes, struct buf *out)
+static bool is_utf8(const char *text)
 {
-    char *in = (char *)(uintptr_t)bytes.data;
-    size_t in_len = bytes.len, out_len = 2 * in_len; /* UTF-8 needs 3 bytes for 2 at most. */
-    iconv_t codes = iconv_open("UTF-8", from);
-    if (codes == (iconv_t)-1) return false;
-    buf_reserve(out, out_len + 1);
-    char *to = (char *)out->data + out->len;
-    bool good = iconv(codes, &in, &in_len, &to, &out_len) != (size_t)-1;
-    out->len = (size_t)(to - (char *)out->data);
-    iconv_close(codes);
-    return good;
+    json_t *string = json_string(text); /* Jansson validates its strings. */
+    json_decref(string);
+    return string != NULL;
 }
 
 /* Each line ends with \n alone, and spaces that do not break, as web pages have them, are spaces.
@@ -198,24 +192,17 @@ static void plain_text(struct buf *text)
     text->len = (size_t)(to - (char *)text->data) + 1;
 }
 
-/* Append raw to text as UTF-8 with \n and an end mark. What is wrong with it, or NULL. */
+/* Append raw to text with \n and an end mark. What is wrong with it, or NULL. */
 static const char *decode(struct slice raw, struct buf *text)
 {
-    const uint8_t *bytes = raw.data;
-    const char *from = NULL;
-    size_t mark = 0; /* Bytes of the byte order mark. */
-    if (raw.len >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0) mark = 3;
-    if (raw.len >= 2 && (bytes[1] == 0 || memcmp(bytes, "\xff\xfe", 2) == 0)) from = "UTF-16LE";
-    if (raw.len >= 2 && (bytes[0] == 0 || memcmp(bytes, "\xfe\xff", 2) == 0)) from = "UTF-16BE";
-    if (from != NULL && bytes[0] >= 0xfe) mark = 2;
-    struct slice rest = {bytes + mark, raw.len - mark};
-    if (from == NULL)
-        buf_put(text, rest.data, rest.len);
-    else if (!convert(from, rest, text))
-        return "the file is neither UTF-8 nor UTF-16";
+    if (slice_starts(raw, "\xff\xfe") || slice_starts(raw, "\xfe\xff"))
+        return "the file is UTF-16, but must be UTF-8; convert it with `iconv -f UTF-16 -t UTF-8`";
+    (void)slice_after(raw, "\xef\xbb\xbf", &raw);
+    buf_append(text, raw);
     buf_u8(text, '\0');
     if (strlen((char *)text->data) != text->len - 1)
-        return "unexpected control character 0x00; this must be a text file";
+        return "unexpected control character 0x00; this must be a text file in UTF-8. If it is "
+               "UTF-16, convert it with `iconv -f UTF-16LE -t UTF-8`";
     plain_text(text);
     return NULL;
 }
@@ -231,7 +218,10 @@ int settings_parse(const char *path, struct slice raw, setting_cb take, void *ar
         char *end = line + strcspn(line, "\n");
         bool last = *end == '\0';
         *end = '\0';
-        rv = line_take(&parser, line);
+        rv = is_utf8(line) ? line_take(&parser, line)
+                           : wrong(&parser,
+                                   "this line is not valid UTF-8; convert the file, for example "
+                                   "with `iconv -f WINDOWS-1252 -t UTF-8`");
         line = last ? end : end + 1;
         if (rv == 0) parser.line++;
     }

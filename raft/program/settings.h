@@ -4,8 +4,8 @@
  * Format: lines `name = value` under a line `[section]`. Blank lines, and what follows a # or ; at
  * the start of a line or behind a space, mean nothing; a value may stand in quotes. A value goes on
  * in the next line when that is indented and no setting itself, or when its own line ends with \.
- * The whole file may be indented. Line ends of any system, tabs, a byte order mark and UTF-16 are
- * taken; lines may be of any length.
+ * The whole file may be indented. It must be UTF-8. Line ends of any system, tabs and a byte order
+ * mark are accepted; lines may be of any length.
  * Thread: any; blocks on the file. Errors: one line that names file, line and what is wrong. */
 #ifndef RAFT_PROGRAM_SETTINGS_H_
 #define RAFT_PROGRAM_SETTINGS_H_
@@ -39,8 +39,8 @@ MUST_CHECK int settings_read(const char *path, setting_cb take, void *arg,
 MUST_CHECK int settings_parse(const char *path, struct slice text, setting_cb take, void *arg,
                               char why[SETTINGS_WHY_BYTES]);
 
-/* For files of another form: put the file at path into text, which is empty, as UTF-8, each line
- * ended by \n alone, with an end mark. The caller frees text. -1 as above. */
+/* For files of another form: put the file at path into text, which is empty, with each line
+ * ended by \n alone, and an end mark. UTF-16 is refused. The caller frees text. -1 as above. */
 MUST_CHECK int settings_text(const char *path, struct buf *text, char why[SETTINGS_WHY_BYTES]);
 
 #endif /* RAFT_PROGRAM_SETTINGS_H_ */

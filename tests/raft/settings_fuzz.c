@@ -35,8 +35,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     struct buf windows = {0};
     int rv = settings_parse("it", (struct slice){data, bytes}, take, &unix_sum, why);
     CHECK((rv == 0) == (why[0] == '\0'));
-    if (memchr(data, '\0', bytes) != NULL || memchr(data, '\r', bytes) != NULL || bytes < 2 ||
-        data[0] >= 0xfe)
+    if (memchr(data, '\0', bytes) != NULL || memchr(data, '\r', bytes) != NULL || bytes == 0)
         return 0;
     for (size_t i = 0; i < bytes; i++) {
         if (data[i] == '\n') buf_u8(&windows, '\r');

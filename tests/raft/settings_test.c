@@ -3,7 +3,6 @@
 #include "raft/program/settings.h"
 
 #include <criterion/criterion.h>
-#include <iconv.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -67,22 +66,15 @@ Test(settings, a_value_goes_on_in_the_next_line)
     EXPECT("[a]\nx =\n  HS256::/k\n  https://h\n", "2:a.x=HS256::/k\nhttps://h ");
 }
 
-/* Method: the same file with the line ends, marks and codes of other systems. */
+/* Method: the same file with the line ends of each system, with and without a byte order mark. */
 Test(settings, every_system_saves_the_same_file)
 {
     static const char *const ENDS[] = {"\n", "\r\n", "\r"};
-    static const char *const CODES[] = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-16"};
-    for (size_t i = 0; i < ARRAY_COUNT(ENDS) * ARRAY_COUNT(CODES) * 2; i++) {
-        char text[128], codes[256], *in = text, *out = codes;
-        const char *end = ENDS[i % 3], *mark = i / 12 == 0 ? "" : "\xef\xbb\xbf";
-        if (i / 12 == 1 && i / 3 % 4 == 3) continue; /* iconv writes a mark of its own. */
-        int len = snprintf(text, sizeof(text), "%s[a]%sx = \xc3\xa4%s%sy = 2%s", mark, end, end,
-                           end, end);
-        size_t in_len = (size_t)len, out_len = sizeof(codes);
-        iconv_t cd = iconv_open(CODES[i / 3 % 4], "UTF-8");
-        cr_assert_neq(iconv(cd, &in, &in_len, &out, &out_len), (size_t)-1);
-        iconv_close(cd);
-        char *got = meaning((struct slice){codes, sizeof(codes) - out_len});
+    for (size_t i = 0; i < ARRAY_COUNT(ENDS) * 2; i++) {
+        char text[128];
+        const char *end = ENDS[i % 3], *mark = i < 3 ? "" : "\xef\xbb\xbf";
+        snprintf(text, sizeof(text), "%s[a]%sx = \xc3\xa4%s%sy = 2%s", mark, end, end, end, end);
+        char *got = meaning(slice_str(text));
         cr_expect_str_eq(got, "2:a.x=\xc3\xa4 4:a.y=2 ", "%zu: %s", i, got);
         free(got);
     }
@@ -106,6 +98,14 @@ static void expect_error(struct slice text, const char *names)
     char *got = meaning(text);
     cr_expect(mentions(got, names), "%s", got);
     free(got);
+}
+
+Test(settings, another_encoding_is_refused_with_the_command_that_converts_it)
+{
+    expect_error((struct slice){"\xff\xfe[\0a\0]\0", 8}, "it.ini:1: *is UTF-16*iconv -f UTF-16 ");
+    expect_error((struct slice){"\xfe\xff\0[\0a\0]", 8}, "it.ini:1: *is UTF-16*iconv -f UTF-16 ");
+    expect_error((struct slice){"[\0a\0]\0", 6}, "it.ini:1: *UTF-8*iconv -f UTF-16LE");
+    expect_error(slice_str("[a]\nx = 1\n# caf\xe9\n"), "it.ini:3: *not valid UTF-8*iconv");
 }
 
 Test(settings, what_is_wrong_is_told_with_its_line)

@@ -62,7 +62,7 @@ export function openText(bytes, { name, mime }, host) {
     const language = name.slice(name.lastIndexOf('.') + 1).toLowerCase();
     const isTable = /^(csv|tsv|tab|psv)$/.test(language) || /^text\/(csv|tab-sep)/.test(mime);
     /** @type {import('./text_pages.js').Format} */
-    const format = { languages: navigator.languages, separator: isTable ? undefined : '' };
+    const format = { separator: isTable ? undefined : '' };
     /** @type {Response} */
     let shown = null;
     let isUtf8 = false; // Certainly, so there is no encoding to correct.

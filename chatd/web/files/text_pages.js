@@ -25,7 +25,6 @@ const TERMINAL_CODES = /\x1b\[[\d;?]{0,40}[A-Za-z]/g;
  *
  * @typedef {object} Format - what is missing is detected
  * @property {string} [encoding]
- * @property {readonly string[]} [languages] - the user's, which help to detect the encoding
  * @property {string} [separator] - empty for plain text
  * @property {string} [search] - plain text shows only the lines that contain this, in any case
  */
@@ -124,7 +123,7 @@ function tablePages(text, separator) {
  * @returns {{encoding: string, separator: string, pages: Page[]} | null}
  */
 export function readText(bytes, format) {
-    const encoding = format.encoding ?? encodingOf(bytes, format.languages);
+    const encoding = format.encoding ?? encodingOf(bytes);
     const decoded = new TextDecoder(encoding).decode(bytes);
     if (!format.encoding && isBinary(decoded)) return null;
     const text = decoded.replace(/\r\r\n|\r\n?/g, '\n').replace(TERMINAL_CODES, '');

@@ -198,7 +198,7 @@ class Settings(ClusterCase):
         original = self.one.chatd.read_text().replace("\n", "\r\n")
         self.one.chatd.chmod(0o600)
         for _ in range(2):  # The second time, it looks as if the last step was interrupted.
-            self.one.chatd.write_text(original, "utf-16")
+            self.one.chatd.write_text(original, "utf-8-sig")
             self.assertEqual(self.one.config("import", "--json", build=TESTED).ok().json["version"], 1)
             self.assertEqual(self.one.chatd.read_text(), local + "# Ours\nmemory = 1G\n")
         self.assertEqual(self.one.chatd.stat().st_mode & 0o777, 0o600)
@@ -313,6 +313,13 @@ class Settings(ClusterCase):
         for words in ["saved/plain"], ["saved", "--monthly", "--new-folder"]:
             folder = self.one.parley("backup", *words, "--json").ok().json["folder"]
             cli("backup", "verify", folder).want("as in 0.4, a named folder is encrypted only with --key", 0)
+
+    def test_a_utf_16_file_in_an_old_backup_is_still_merged(self) -> None:
+        Path("old").mkdir()
+        Path("old/chatd.ini").write_text("[chatd]\r\nlimit-bots = 5\r\n", "utf-16")
+        self.one.parley("backup", "saved", "--settings", "old", "--key", self.secret).ok()
+        self.one.parley("backup", "settings", "saved", self.two.dir, "--key", self.secret, build=TESTED).ok()
+        self.assertIn("\nlimit-bots = 5\n", self.two.chatd.read_text())
 
     def test_commands_find_scheduled_backups_in_a_bucket(self) -> None:
         store = StrictS3(self.addCleanup, secret=SECRET.partition(":")[2])

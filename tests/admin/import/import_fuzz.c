@@ -54,7 +54,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     if (file != NULL) fclose(file);
 
     uint64_t previous_line = 0, line;
-    (void)csv_parse((struct slice){data, bytes}, "ISO-8859-1", check_row, &previous_line, &line);
+    struct charset charset = CHARSET_UTF8;
+    if (bytes % 2 == 1) CHECK(charset_named(slice_str("ISO-8859-1"), &charset));
+    (void)csv_parse((struct slice){data, bytes}, charset, check_row, &previous_line, &line);
 
     json_t *objects = json_array();
     struct json_split split = {.each = collect, .arg = objects};

@@ -344,19 +344,20 @@ class Archives(unittest.TestCase):
             self.assertIn("again to resume", process.stderr.read())
         self.assertEqual(process.returncode, -signal.SIGINT)
 
-    def test_folder_names_in_code_pages_are_recognized(self):
+    def test_folder_names_are_read_in_the_given_encoding(self):
         team = Team("pages")
-        folders = {"\u30bd\u30d5\u30c8": "\u30bd\u30d5\u30c8".encode("cp932"),  # One byte is a backslash.
-                   "\u043e\u0431\u0449\u0438\u0439": "\u043e\u0431\u0449\u0438\u0439".encode("cp866"),
-                   "caf\u00e9": "caf\u00e9".encode().decode("cp437").encode()}
-        stand_ins = {name: "XYZ"[i] * len(raw) for i, (name, raw) in enumerate(folders.items())}
-        archive = zipped("pages.dat", {
-            "notes.jsonl": {}, "a/b/users.json": [], "a/b/channels.json": [
-                {"id": f"Cpages{name}", "name": name, "members": [team.key("alice")]} for name in folders],
-            **{f"a/b/{folder}/2017-07-14.json": [team.said("alice", 1, "hi")] for folder in stand_ins.values()}})
-        for name, raw in folders.items():
-            archive.write_bytes(archive.read_bytes().replace(f"/{stand_ins[name]}/".encode(), b"/" + raw + b"/"))
-        self.assertEqual(imported(archive, "--dry-run")["messages"], (3, 3, 0, 0))
+        # In cp932, one byte of this name is a backslash.
+        for encoding, name in ("cp932", "\u30bd\u30d5\u30c8"), ("cp866", "\u043e\u0431\u0449\u0438\u0439"):
+            raw = name.encode(encoding)
+            stand_in = "X" * len(raw)
+            archive = zipped("pages.dat", {
+                "notes.jsonl": {}, "a/b/users.json": [], "a/b/channels.json": [
+                    {"id": f"Cpages{one}", "name": one, "members": [team.key("alice")]} for one in (name, "caf\u00e9")],
+                **{f"a/b/{one}/2017-07-14.json": [team.said("alice", 1, "hi")] for one in (stand_in, "caf\u00e9")}})
+            archive.write_bytes(archive.read_bytes().replace(f"/{stand_in}/".encode(), b"/" + raw + b"/"))
+            self.assertRegex(parley("import", archive, code=1), "2017-07-14.json.* is not in UTF-8.*--encoding")
+            self.assertIn("--encoding", parley("import", archive, "--dry-run", "--encoding", "koi8-r", code=1))
+            self.assertEqual(imported(archive, "--dry-run", "--encoding", encoding)["messages"], (2, 2, 0, 0))
 
     def test_the_format_is_recognized_by_content(self):
         def server(user, *others, at=THEN):

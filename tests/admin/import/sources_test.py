@@ -244,9 +244,9 @@ class Mattermost(unittest.TestCase):
 
 class MappingFile(unittest.TestCase):
     @staticmethod
-    def run_with(archive, content):
+    def run_with(archive, content, *options):
         (WORK / "emails.csv").write_bytes(content)
-        return imported(archive, "--emails", WORK / "emails.csv")
+        return imported(archive, "--emails", WORK / "emails.csv", *options)
 
     def assert_logins(self, **logins):
         for name, login in logins.items():
@@ -262,8 +262,9 @@ class MappingFile(unittest.TestCase):
             "nobody,x@map.example,Member,1,0,0,Ux,Um2\r\n").encode())
         self.assertEqual(named(remarks, "match no user"), "Ux x@map.example")
         self.assertEqual(named(remarks, "addresses from"), "Um0 (m0@map.example)")
-        self.run_with(archive, "Members\r\n\r\nm1@map.example\tUM1\r\n".encode("utf-16"))
-        self.run_with(archive, 'sep=;\nK\u00fcrzel;E-Mail\n"um2"; m2@map.example ;\n'.encode("cp1252"))
+        self.run_with(archive, "Members\r\n\r\nm1@map.example\tUM1\r\n".encode("utf-16"), "--encoding", "utf-16")
+        self.run_with(archive, 'sep=;\nK\u00fcrzel;E-Mail\n"um2"; m2@map.example ;\n'.encode("cp1252"),
+                      "--encoding", "windows-1252")
         later = zipped("shown.zip", {"users.json": [member("Um3", "m3@map.example")],
                                      "channels.json": []})
         self.assertEqual(json.loads(parley("import", later, "--json"))["accounts"], 0)
@@ -327,9 +328,14 @@ class MappingFile(unittest.TestCase):
         users = [{**member(f"U{page}"), "name": name} for page, name in names.items()]
         archive = zipped("pages.zip", {"users.json": [*users, member("Upa"), member("Upb")], "channels.json": []})
         for page, name in names.items():
-            self.run_with(archive, f"{name};{page}@p.example".encode(page))
+            content = f"{name};{page}@p.example".encode(page)
+            (WORK / "paged.csv").write_bytes(content)
+            self.assertRegex(parley("import", archive, "--emails", WORK / "paged.csv", code=1), "in UTF-8.*--encoding")
+            self.run_with(archive, content, "--encoding", page)
             self.assert_logins(**{f"U{page}": f"{page}@p.example"})
-        self.run_with(archive, b"upa,Ann <a@p.example>\nupb,b@p.example.")
+        self.assertIn("unknown encoding", parley("import", archive, "--encoding", "klingon", code=2))
+        # A byte order mark overrides --encoding, which may be meant for the file names.
+        self.run_with(archive, "upa,Ann <a@p.example>\nupb,b@p.example.".encode("utf-8-sig"), "--encoding", "utf-16")
         self.assert_logins(Upa="a@p.example", Upb="b@p.example")
 
     def test_no_account_is_taken_over(self):

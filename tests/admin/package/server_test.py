@@ -178,9 +178,11 @@ class Server(unittest.TestCase):
         text = token.encode()
         for pasted in f"The token:\r\n '{text[:60]}\r\n {text[60:]}'\r\nThanks", f"\u201c{text}\u201d\u00a0":
             self.assertEqual(server.read_token(pasted), token)
-            for encoding in "utf-8-sig", "utf-16":
+            for encoding in "utf-8-sig", "cp1252":
                 file.write_text(pasted, encoding)
                 self.assertEqual(server.read_token(str(file)), token)
+        file.write_text(text, "utf-16")
+        self.assertRaisesRegex(server.Failure, "UTF-16.*iconv", server.read_token, str(file))
         for i in range(len(text) - 6):
             self.assertIsNone(server.decode_token(text[:i]))
             self.assertIsNone(server.decode_token(text[:i] + text[i + 1:]))

@@ -1,10 +1,13 @@
 """Incoming webhooks with real senders: curl, and Prometheus Alertmanager."""
+import http.server
 import json
 import os
 import re
 import subprocess
+import threading
 import unittest
 from pathlib import Path
+from urllib.parse import parse_qs, urlencode
 
 from kit import FRONT, HERE, PORT, WORK, User, cli, dev, helper, main, request, serve, until
 
@@ -54,7 +57,7 @@ class Curl(unittest.TestCase):
         hook = Webhook("scripts")
         cases = {
             "curl URL -d '{\"text\":\"one\n\ttwo\"}'": "one\n\ttwo",
-            "curl URL -d '{\"text\":\"caf\udce9\"}'": "caf\u00e9",
+            "curl URL -d '{\"text\":\"caf\udce9\"}'": "caf\ufffd",
             "curl URL -d '{\"text\":\"cut \\ud83d\"}'": "cut \ufffd",
             "curl URL -d 'payload={\"text\":\"95% & C++\"}'": "95% & C++",
             "curl URL -F channel=ops -F 'payload={\"text\":\"a form\"}'": "a form",
@@ -102,6 +105,97 @@ class Curl(unittest.TestCase):
             self.assertEqual(request(hook.url, json.dumps(body).encode())[2], b"ok")
         self.assertNotIn("ment", quiet.messages()[0])
         self.assertEqual(allowed.messages()[0]["ment"], ["alice", "@all"])
+
+
+class Charsets(unittest.TestCase):
+    # In Shift_JIS, the second byte of the first two characters is a backslash.
+    TEXTS = {"windows-1251": "Сервер упал", "windows-1250": "Serwer padł, příliš", "Shift_JIS": "ソ表サーバー停止"}
+    FORM = "application/x-www-form-urlencoded"
+
+    @staticmethod
+    def as_json(text, **more):
+        return json.dumps({"text": text, **more}, ensure_ascii=False)
+
+    @staticmethod
+    def post(url, body, content_type, headers=()):
+        status, _, answer = request(url, body, {"Content-Type": content_type, **dict(headers)})
+        return status, answer.decode()
+
+    def test_a_webhook_reads_the_declared_charset(self):
+        for charset, text in self.TEXTS.items():
+            with self.subTest(charset):
+                hook, payload = Webhook(charset), self.as_json(text)
+                part = (f'--x\r\nContent-Type: text/plain; charset={charset}\r\n'
+                        f'Content-Disposition: form-data; name="payload"\r\n\r\n{payload}\r\n--x--\r\n')
+                for body, content_type in [
+                        (payload, f"application/json; charset={charset}"),
+                        (urlencode({"payload": payload}, encoding=charset), f'{self.FORM};Charset="{charset}"'),
+                        (part, "multipart/form-data; boundary=x")]:
+                    self.assertEqual(self.post(hook.url, body.encode(charset), content_type), (200, "ok"))
+                self.assertEqual(hook.texts(), [text] * 3)
+
+    def test_an_alert_arrives_despite_a_wrong_or_vague_charset(self):
+        hook, payload = Webhook("mislabeled"), self.as_json("café")
+        cases = [("utf-8", "utf8mb4", "café"), ("latin-1", "no-such-charset", "caf\ufffd"),
+                 ("latin-1", "utf-8", "caf\ufffd"), ("latin-1", "Shift_JIS", "caf\ufffd"),
+                 ("utf-8-sig", "windows-1251", "café"), ("utf-16", "utf-8", "café"),
+                 ("utf-16-le", "utf-16", "café")]
+        for actual, declared, _ in cases:
+            answer = self.post(hook.url, payload.encode(actual), f"application/json; charset={declared}")
+            self.assertEqual(answer, (200, "ok"), (actual, declared))
+        self.assertEqual(hook.texts(), [text for *_, text in cases])
+
+    def test_an_unreadable_body_is_refused_with_the_cause(self):
+        hook, payload = Webhook("unreadable"), self.as_json("down")
+        for actual, declared in ("utf-16-le", "UTF-8"), ("utf-8", "UTF-16LE"):
+            status, answer = self.post(hook.url, payload.encode(actual), f"application/json; charset={declared}")
+            self.assertEqual(status, 400)
+            self.assertRegex(answer, f"^invalid_payload: .*read as {declared}.*Content-Type")
+        self.assertEqual(self.post(hook.url, b"down", "application/json; charset=utf-8"), (400, "invalid_payload"))
+
+    def test_the_slack_api_reads_the_declared_charset(self):
+        hook = Webhook("api")
+        token = {"Authorization": "Bearer " + helper("bot", "add", "Poster", "--chat", hook.chat).strip()}
+        for charset, text in self.TEXTS.items():
+            blocks = json.dumps([{"type": "markdown", "text": text}], ensure_ascii=False)
+            for body, content_type in [
+                    (self.as_json(text, channel=hook.chat), "application/json"),
+                    (urlencode({"channel": hook.chat, "text": text}, encoding=charset), self.FORM),
+                    (urlencode({"channel": hook.chat, "blocks": blocks}, encoding=charset), self.FORM)]:
+                _, answer = self.post("/hooks/api/chat.postMessage", body.encode(charset),
+                                      f"{content_type}; charset={charset}", token)
+                self.assertTrue(json.loads(answer)["ok"], answer)
+        self.assertEqual(hook.texts(), [text for text in self.TEXTS.values() for _ in range(3)])
+        crowded = urlencode({f"field{i}": "x" for i in range(1001)}).encode()
+        self.assertIn("invalid_form_data", self.post("/hooks/api/auth.test", crowded, self.FORM, token)[1])
+
+    def test_responses_to_a_command_are_read_in_their_charset(self):
+        hook, case, urls = Webhook("commands"), self, []
+
+        class Server(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                form = parse_qs(self.rfile.read(int(self.headers["Content-Length"])).decode())
+                content_type, charset = form["text"][0].split()
+                text = case.TEXTS[charset]
+                urls.extend(form["response_url"])
+                self.send_response(200)
+                self.send_header("Content-Type", f"{content_type}; charset={charset}")
+                self.end_headers()
+                self.wfile.write((text if content_type == "text/plain" else case.as_json(text)).encode(charset))
+
+        server = http.server.HTTPServer(("127.0.0.1", 0), Server)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        helper("command", "add", "status", "--chat", hook.chat, "--format", "slack", "--url", FRONT,
+               "--to", f"http://127.0.0.1:{server.server_port}/")
+        for charset, text in self.TEXTS.items():
+            for content_type in "application/json", "text/plain":
+                answer = ALICE.ask("command", c=hook.chat, name="status", text=f"{content_type} {charset}")
+                self.assertEqual(answer, {"text": text})
+            later = self.as_json(text, response_type="in_channel").encode(charset)
+            self.assertEqual(self.post(urls[-1], later, f"application/json; charset={charset}")[0], 200)
+        self.assertEqual(hook.texts(), list(self.TEXTS.values()))
 
 
 class Alertmanager(unittest.TestCase):

@@ -1,6 +1,6 @@
 /* tests/chatd/bots/slack_fuzz.c -- fuzzes the webhook payload parser, which must not crash and must
  * produce valid message text. The first input byte selects whether the remaining bytes are the
- * `text` field or the whole body. */
+ * `text` field or the whole body, and the declared charset. */
 #include "chatd/bots/slack.h"
 #include "chatd/proto/out.h"
 #include "chatd/slack/convert.h"
@@ -22,6 +22,12 @@ static void check_truncation(struct slice text)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
 {
+    static const char *const TYPES[] = {"",
+                                        "charset=windows-1251",
+                                        "charset=Shift_JIS",
+                                        "charset=utf-16",
+                                        "charset=iso-2022-jp",
+                                        "charset=unknown"};
     struct slack_message message;
     struct buf body = {0};
     if (bytes == 0) return 0;
@@ -33,7 +39,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     } else {
         buf_put(&body, rest.data, rest.len);
     }
-    if (slack_read_with(buf_bytes(&body), &(struct slack_reader){.clickable = bytes & 1},
+    struct slice type = slice_str(TYPES[data[0] / 2 % ARRAY_COUNT(TYPES)]);
+    if (slack_read_with(buf_bytes(&body), type, &(struct slack_reader){.clickable = bytes & 1},
                         &message) == 0) {
         CHECK(message.text.len > 0 && message.text.len <= SLACK_TEXT_BYTES_MAX);
         CHECK(message.name.len <= SLACK_NAME_BYTES_MAX);

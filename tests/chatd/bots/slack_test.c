@@ -15,7 +15,7 @@ TestSuite(slack);
 static void expect(const char *body, const char *name, const char *text)
 {
     struct slack_message message;
-    cr_assert_eq(slack_read(slice_str(body), &message), 0, "%s", body);
+    cr_assert_eq(slack_read(slice_str(body), slice_str(""), &message), 0, "%s", body);
     char *read = mem_string(buf_bytes(&message.text)), *who = mem_string(buf_bytes(&message.name));
     cr_expect_str_eq(read, text);
     cr_expect_str_eq(who, name);
@@ -114,9 +114,11 @@ Test(slack, malformed_and_empty_payloads_have_different_errors)
                                         "{\"text\":7,\"blocks\":{},\"attachments\":[1,{}]}"};
     struct slack_message message;
     for (size_t i = 0; i < ARRAY_COUNT(BROKEN); i++)
-        cr_expect_eq(slack_read(slice_str(BROKEN[i]), &message), ERR_CORRUPT, "%s", BROKEN[i]);
+        cr_expect_eq(slack_read(slice_str(BROKEN[i]), slice_str(""), &message), ERR_CORRUPT, "%s",
+                     BROKEN[i]);
     for (size_t i = 0; i < ARRAY_COUNT(EMPTY); i++)
-        cr_expect_eq(slack_read(slice_str(EMPTY[i]), &message), ERR_NOT_FOUND, "%s", EMPTY[i]);
+        cr_expect_eq(slack_read(slice_str(EMPTY[i]), slice_str(""), &message), ERR_NOT_FOUND, "%s",
+                     EMPTY[i]);
 }
 
 /* Each input is 60 KiB of one repeated pattern, such as a delimiter that is never closed. */
@@ -130,7 +132,7 @@ Test(slack, a_long_text_is_truncated_in_linear_time, .timeout = 60)
         while (body.len < 60 * 1024)
             buf_put(&body, PATTERNS[i], strlen(PATTERNS[i]));
         buf_put(&body, "\"}", 2);
-        cr_assert_eq(slack_read(buf_bytes(&body), &message), 0);
+        cr_assert_eq(slack_read(buf_bytes(&body), slice_str(""), &message), 0);
         cr_expect_leq(message.text.len, SLACK_TEXT_BYTES_MAX);
         slack_free(&message);
         buf_free(&body);
@@ -143,7 +145,7 @@ Test(slack, json_that_a_script_pasted_together_is_repaired)
 {
     static const char *const CASES[][2] = {
         {"{\"text\":\"a\r\n\tb\"}", "a\n\tb"},
-        {"{\"text\":\"caf\xe9 \x80\"}", "caf\u00e9 \u20ac"},
+        {"{\"text\":\"caf\xe9 \x80\"}", "caf\ufffd \ufffd"},
         {"{\"text\":\"\xc3\xa9 \xf0\x9f\x91\"}", "\u00e9 \ufffd"},
         {"{\"text\":\"\\ud83d\\udc4d \\ud83d \\udc4d\\u0000\"}", "\U0001f44d \ufffd \ufffd"},
         {"{\"text\":\"C:\\Users\\u1\"}", "C:\\Users\\u1"},
@@ -156,12 +158,32 @@ Test(slack, json_that_a_script_pasted_together_is_repaired)
         {"--x\r\nContent-Disposition: form-data; name=\"payload\"\r\n\r\n{\"text\":\"a\"}\r\n--x--",
          "a"},
     };
-    static const char UTF_16[] = "\xff\xfe{\0'\0t\0e\0x\0t\0'\0:\0'\0\xe9\0'\0}";
-    struct slack_message message;
     for (size_t i = 0; i < ARRAY_COUNT(CASES); i++)
         expect(CASES[i][0], "", CASES[i][1]);
-    cr_assert_eq(slack_read((struct slice){UTF_16, sizeof(UTF_16)}, &message), 0);
-    cr_expect(slice_is(buf_bytes(&message.text), "\u00e9"));
+}
+
+Test(slack, a_body_is_read_in_its_declared_charset)
+{
+    static const char *const CASES[][3] = {
+        {"{'text':'\xe4\xe0'}", "application/json;\tCHARSET = \"Windows-1251\"", "\u0434\u0430"},
+        {"{'text':'\xe4\xe0'}", "application/json; charset=", "\ufffd\ufffd"},
+        {"{'text':'\x8c\x63\\n\xb9\xe6'}", "application/json; charset=cp949", "\ub620\n\ubc29"},
+        {"{'text':'\x83\x5c\x83'}", "application/json; charset=Shift_JIS", "\u30bd\ufffd"},
+        {"\xef\xbb\xbfpayload={'text':'%C3%A9'}", "text/plain; charset=latin1", "\u00e9"},
+        {"--x\r\nContent-Type: text/plain; charset=koi8-r\r\n\r\nops\r\n"
+         "--x\r\nContent-Disposition: form-data; name=payload\r\n\r\n{'text':'\xe4'}\r\n--x--",
+         "multipart/form-data; charset=windows-1251; boundary=x", "\u0434"},
+    };
+    static const uint16_t FORM[] = u"\ufeffpayload={'text':'\u0422'}";
+    struct slack_message message;
+    for (size_t i = 0; i < ARRAY_COUNT(CASES); i++) {
+        cr_assert_eq(slack_read(slice_str(CASES[i][0]), slice_str(CASES[i][1]), &message), 0, "%zu",
+                     i);
+        cr_expect(slice_is(buf_bytes(&message.text), CASES[i][2]), "%zu", i);
+        slack_free(&message);
+    }
+    cr_assert_eq(slack_read((struct slice){FORM, sizeof(FORM) - 2}, slice_str(""), &message), 0);
+    cr_expect(slice_is(buf_bytes(&message.text), "\u0422"));
     slack_free(&message);
 }
 
@@ -228,7 +250,7 @@ Test(slack, mentions_are_collected_once_and_not_from_code_or_quotes)
     cr_assert_eq(
         slack_read_with(slice_str("{'text':'<@alice> <@alice> <@bob> @here `@all` a@all',"
                                   "'attachments':[{'is_share':true,'text':'<!channel>'}]}"),
-                        &(struct slack_reader){name_of, &calls, false}, &message),
+                        slice_str(""), &(struct slack_reader){name_of, &calls, false}, &message),
         0);
     char *mentions = json_dumps(message.mentions, JSON_COMPACT);
     cr_expect_str_eq(mentions, "[\"alice\",\"bob\",\"@online\"]");
@@ -308,7 +330,7 @@ Test(slack, a_sender_can_keep_typed_names_from_being_mentions)
         "{'blocks':[{'text':{'type':'mrkdwn','verbatim':true,'text':'@everyone <!here>'}}]}"};
     for (size_t i = 0; i < ARRAY_COUNT(BODIES); i++) {
         struct slack_message message;
-        cr_assert_eq(slack_read(slice_str(BODIES[i]), &message), 0);
+        cr_assert_eq(slack_read(slice_str(BODIES[i]), slice_str(""), &message), 0);
         char *mentions = json_dumps(message.mentions, JSON_COMPACT);
         cr_expect_str_eq(mentions, "[\"@online\"]", "%s", BODIES[i]);
         free(mentions);

@@ -13,7 +13,8 @@ int main(void)
     for (ssize_t bytes; (bytes = getline(&line, &capacity, stdin)) > 0;) {
         struct slack_message message = {.all = false};
         struct buf json = {0};
-        CHECK(slack_read((struct slice){line, (size_t)bytes}, &message) != ERR_CORRUPT);
+        CHECK(slack_read((struct slice){line, (size_t)bytes}, slice_str(""), &message) !=
+              ERR_CORRUPT);
         out_string(&json, buf_bytes(&message.text));
         printf("%.*s\n", (int)json.len, (const char *)json.data);
         buf_free(&json);

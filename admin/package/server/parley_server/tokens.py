@@ -51,7 +51,7 @@ class Token(NamedTuple):
 
 
 def decode_token(text: str) -> Token | None:
-    """Accept a token as people paste or save it: wrapped, quoted, amid other text, or in UTF-16."""
+    """Accept a token as people paste or save it: wrapped, quoted, or amid other text."""
     encoded = re.sub(r"[^\w-]", "", text, flags=re.ASCII).partition(TOKEN_PREFIX)[2]
     inflater = zlib.decompressobj()
     with contextlib.suppress(ValueError, TypeError, zlib.error):
@@ -62,6 +62,14 @@ def decode_token(text: str) -> Token | None:
     return None
 
 
+def as_text(data: bytes) -> str:
+    """Read UTF-8. A token is ASCII, so invalid bytes can only be in the text around it, which is ignored."""
+    if b"\0" in data:
+        raise Failure("the token must be text in UTF-8; if it was saved as UTF-16, paste it instead, or convert the file "
+                      "with `iconv -f UTF-16 -t UTF-8`")
+    return data.decode(errors="replace")
+
+
 def read_token(argument: str | None) -> Token:
     """The argument is a token or a file. Without one, read from the terminal or a pipe."""
     if argument in (None, "-"):
@@ -69,15 +77,15 @@ def read_token(argument: str | None) -> Token:
             print("Paste a token from `parley-server setup` or `parley-server token`, and press Enter:")
         text = ""
         while len(text) < TOKEN_BYTES_MAX and not decode_token(text):
-            line = sys.stdin.buffer.readline(TOKEN_BYTES_MAX).decode("latin-1")
+            line = as_text(sys.stdin.buffer.readline(TOKEN_BYTES_MAX))
             if not line or (sys.stdin.isatty() and not line.strip()):
                 break
             text += line
             if sys.stdin.isatty() and not decode_token(text) and not select.select([sys.stdin], [], [], 0.2)[0]:
                 print("The token is incomplete. Paste the rest, or press Enter to give up:")
     elif argument and os.path.exists(argument):
-        with open(argument, encoding="latin-1") as file:
-            text = file.read(TOKEN_BYTES_MAX)
+        with open(argument, "rb") as file:
+            text = as_text(file.read(TOKEN_BYTES_MAX))
     else:
         text = argument or ""
     if token := decode_token(text):
