@@ -1,5 +1,11 @@
 # tests/upgrade/: upgrades from released versions.
 
+# The data of every release, from its archive.
+foreach(minor 1 2 3 4 5)
+  kit_test(old_data_0_${minor}_test upgrade old_data_test Release_0_${minor} NEEDS test_packages
+    ENV CHROMIUM=${HEADLESS})
+endforeach()
+
 # A rolling upgrade works only from the previous release, which is built from the git history.
 parley_add_test(release_0_5_build upgrade COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build_release 0.5 TIMEOUT 3600)
 set_tests_properties(release_0_5_build PROPERTIES FIXTURES_SETUP release_0_5 RUN_SERIAL ON)

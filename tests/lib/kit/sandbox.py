@@ -19,8 +19,11 @@ WORK = Path(tempfile.mkdtemp(prefix="parley-"))
 atexit.register(shutil.rmtree, WORK, ignore_errors=True)
 signal.signal(signal.SIGTERM, signal.default_int_handler)  # Exit handlers stop the daemons.
 
-_reservation = subprocess.Popen(TOP / "tests/lib/reserve_ports", stdout=subprocess.PIPE, start_new_session=True)
-PORT = int(_reservation.stdout.readline())
+if "PARLEY_PORT" in os.environ:  # The test has a network namespace to itself.
+    PORT = int(os.environ["PARLEY_PORT"])
+else:
+    _reservation = subprocess.Popen(TOP / "tests/lib/reserve_ports", stdout=subprocess.PIPE, start_new_session=True)
+    PORT = int(_reservation.stdout.readline())
 
 os.environ.pop("PARLEY_NODES", None)
 os.environ["PARLEY_CONFIG"] = os.devnull  # The machine may have a real cluster in /etc/parley.
