@@ -82,7 +82,7 @@ static void expect_status(const char *text)
     cr_expect_not_null(strstr(output, text), "%s", output);
 }
 
-static void restart_front(unsigned front, bool old, const char *options)
+static void restart_as(unsigned front, bool old, const char *options)
 {
     cluster_kill(&cluster, "chatd", front, SIGTERM);
     acts_old = old;
@@ -106,7 +106,7 @@ Test(upgrade, the_level_rises_on_the_date_that_status_gives_despite_restarts)
     cr_expect_lt(llabs(due_ms - (time(NULL) * 1000 + 7 * (int64_t)DAY)), 5 * MINUTE);
     expect_status("cluster level: 14; rises to 15 on 20");
     skip(3 * (uint64_t)DAY);
-    restart_front(1, false, "");
+    restart_as(1, false, "");
     cr_expect_eq(status_number("upgrade_ms"), due_ms);
     expect_rise_after(4);
     expect_status("cluster level: 15\n");
@@ -118,19 +118,19 @@ Test(upgrade, the_level_rises_on_the_date_that_status_gives_despite_restarts)
 Test(upgrade, the_longest_setting_of_any_front_end_applies)
 {
     set_up(1, 2, "on");
-    restart_front(2, false, "--upgrade-days 30");
+    restart_as(2, false, "--upgrade-days 30");
     expect_rise_after(30);
 }
 
 Test(upgrade, an_old_front_end_prevents_it_and_starts_the_week_again)
 {
     set_up(1, 2, "on");
-    restart_front(2, true, "");
+    restart_as(2, true, "");
     acts_old = false; /* It stays old, because it publishes its session only after a change. */
     skip(8 * (uint64_t)DAY);
     expect_status("cluster level: 14; cannot rise while front-end old runs 0.5.0");
     cr_expect_eq(PARLEY("cluster upgrade"), 10, "%s", output);
-    restart_front(2, false, "");
+    restart_as(2, false, "");
     skip(0);
     expect_rise_after(7);
 }
@@ -139,10 +139,10 @@ Test(upgrade, a_rollback_that_no_new_front_end_saw_starts_the_week_again)
 {
     set_up(1, 1, "on");
     int64_t due_ms = status_number("upgrade_ms");
-    restart_front(1, true, ""); /* It stops before its first health check. */
+    restart_as(1, true, ""); /* It stops before its first health check. */
     cr_assert_eq(status_number("level"), LEVEL_FLOOR);
     cluster_set_clock_forward(8 * (uint64_t)DAY);
-    restart_front(1, false, "");
+    restart_as(1, false, "");
     skip(0);
     cr_expect_gt(status_number("upgrade_ms"), due_ms + 8 * (int64_t)DAY);
     expect_rise_after(7);
