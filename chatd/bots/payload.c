@@ -190,12 +190,11 @@ static json_t *parse_multipart(struct slice body, struct charset charset, bool *
 
 json_t *payload_parse(struct slice body, struct slice type, bool *incomplete)
 {
-    struct charset charset = charset_declared(body, type, CHARSET_UTF8);
+    struct charset charset = charset_of_payload(body, type);
     struct buf utf8 = {0};
     (void)charset_decode(body, charset, &utf8);
     struct slice text = trimmed(buf_bytes(&utf8));
-    /* A form is split as bytes, because its charset also applies to what its % escapes stand for.
-     */
+    /* A form is split as bytes, because its charset also applies to its % escapes. */
     (void)slice_after(body, UTF8_BOM, &body);
     struct slice form = charset.wide ? text : trimmed(body);
     if (charset.wide) charset = CHARSET_UTF8;
@@ -208,10 +207,10 @@ json_t *payload_parse(struct slice body, struct slice type, bool *incomplete)
 
 void payload_explain(struct slice body, struct slice type, struct buf *out)
 {
-    struct charset charset = charset_declared(body, type, CHARSET_UTF8);
+    struct charset charset = charset_of_payload(body, type);
     bool has_nul = body.len > 0 && memchr(body.data, '\0', body.len) != NULL;
     buf_str(out, "invalid_payload");
-    if (charset.wide || has_nul)
+    if (has_nul)
         buf_printf(out,
                    ": the body is not JSON when read as %s; send UTF-8, or declare the body's "
                    "real charset in Content-Type",

@@ -357,7 +357,7 @@ static int route_api(struct rpc *rpc)
 {
     struct slice body = rpc->http->body;
     struct slice type = http_head_field(rpc->http->head, HTTP_CONTENT_TYPE);
-    struct charset charset = charset_declared(body, type, CHARSET_UTF8);
+    struct charset charset = charset_of_payload(body, type);
     bool is_json = slice_starts_nocase(type, "application/json");
     struct api_args args = {0};
     if (is_json && body.len > 0) {

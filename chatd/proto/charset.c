@@ -7,12 +7,19 @@
 
 #include "log/base/bytes.h"
 
+/* Text with these labels is usually in a larger charset, which is also how browsers read it. For
+ * ICU, cp949 is IBM's code page, which has no backslash and so cannot hold JSON. */
+static const char *const SUPERSETS[][2] = {
+    {"iso-8859-1", "windows-1252"}, {"latin1", "windows-1252"}, {"us-ascii", "windows-1252"},
+    {"gb2312", "gb18030"},          {"euc-kr", "windows-949"},  {"cp949", "windows-949"},
+};
+
 bool charset_named(struct slice name, struct charset *out)
 {
     struct charset charset = {0};
     UErrorCode status = U_ZERO_ERROR;
-    /* For ICU, cp949 is IBM's code page, which has no backslash and so cannot hold JSON. */
-    if (slice_is_nocase(name, "cp949")) name = slice_str("windows-949");
+    for (size_t i = 0; i < ARRAY_COUNT(SUPERSETS); i++)
+        if (slice_is_nocase(name, SUPERSETS[i][0])) name = slice_str(SUPERSETS[i][1]);
     if (name.len == 0 || name.len >= sizeof(charset.name)) return false;
     memcpy(charset.name, name.data, name.len);
     /* Check the name first, because ucnv_open searches the disk for one that it does not know. */
@@ -61,6 +68,13 @@ struct charset charset_declared(struct slice body, struct slice type, struct cha
     /* Without a byte order mark, ICU assumes big-endian. Browsers and .NET mean little-endian. */
     if (slice_is_nocase(name, "utf-16")) name = slice_str("UTF-16LE");
     return charset_named(name, &charset) ? charset : otherwise;
+}
+
+struct charset charset_of_payload(struct slice body, struct slice type)
+{
+    struct charset charset = charset_declared(body, type, CHARSET_UTF8);
+    bool has_nul = body.len > 0 && memchr(body.data, '\0', body.len) != NULL;
+    return charset.wide && !has_nul ? CHARSET_UTF8 : charset;
 }
 
 /* ICU's own callback writes the control character U+001A in some charsets, such as Shift_JIS. */

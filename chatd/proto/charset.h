@@ -27,6 +27,9 @@ MUST_CHECK bool charset_named(struct slice name, struct charset *out);
  * over "charset=NAME" in `type`, which is the body's Content-Type. Returns `otherwise` if there is
  * no declaration, or if the name is unknown. */
 struct charset charset_declared(struct slice body, struct slice type, struct charset otherwise);
+/* The same for JSON or a form, with UTF-8 as the default. A body without zero bytes cannot be
+ * either of those in a wide charset, so such a declaration is ignored. */
+struct charset charset_of_payload(struct slice body, struct slice type);
 
 /* Append `bytes` to `out` as UTF-8, without a byte order mark. Each invalid sequence becomes
  * U+FFFD. Returns false if there was one. */

@@ -1,6 +1,6 @@
 /* build_viewer.mjs -- the libraries of the file viewer, which browsers download on first use.
  *
- * Their names end in .mjs because front-ends have a separate, larger size limit for such files.
+ * Their names end in .mjs because front-ends map such files instead of loading them.
  * PDF.js is minified already, so it is copied instead of bundled. */
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';

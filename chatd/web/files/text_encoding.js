@@ -15,8 +15,9 @@ export const ENCODINGS = [
 
 /** Returns one of ENCODINGS. @param {Uint8Array} bytes */
 export function encodingOf(bytes) {
+    const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes, { stream: true });
+    if (text.startsWith('\ufeff')) return 'utf-8';
     // chardet takes UTF-8 for Latin-1 if it has only a few letters outside ASCII.
-    const text = new TextDecoder().decode(bytes, { stream: true });
     if (/\P{ASCII}/u.test(text) && !text.includes('\ufffd')) return 'utf-8';
     const name = detect(bytes.subarray(0, SAMPLE_BYTES)) ?? 'ASCII';
     try {

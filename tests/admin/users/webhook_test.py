@@ -139,7 +139,7 @@ class Charsets(unittest.TestCase):
         cases = [("utf-8", "utf8mb4", "café"), ("latin-1", "no-such-charset", "caf\ufffd"),
                  ("latin-1", "utf-8", "caf\ufffd"), ("latin-1", "Shift_JIS", "caf\ufffd"),
                  ("utf-8-sig", "windows-1251", "café"), ("utf-16", "utf-8", "café"),
-                 ("utf-16-le", "utf-16", "café")]
+                 ("utf-16-le", "utf-16", "café"), ("utf-8", "utf-16", "café")]
         for actual, declared, _ in cases:
             answer = self.post(hook.url, payload.encode(actual), f"application/json; charset={declared}")
             self.assertEqual(answer, (200, "ok"), (actual, declared))
@@ -147,7 +147,7 @@ class Charsets(unittest.TestCase):
 
     def test_an_unreadable_body_is_refused_with_the_cause(self):
         hook, payload = Webhook("unreadable"), self.as_json("down")
-        for actual, declared in ("utf-16-le", "UTF-8"), ("utf-8", "UTF-16LE"):
+        for actual, declared in ("utf-16-le", "UTF-8"), ("utf-16-be", "UTF-16LE"):
             status, answer = self.post(hook.url, payload.encode(actual), f"application/json; charset={declared}")
             self.assertEqual(status, 400)
             self.assertRegex(answer, f"^invalid_payload: .*read as {declared}.*Content-Type")

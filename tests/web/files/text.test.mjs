@@ -36,6 +36,11 @@ test('the encoding is found from the content', () => {
         assert.equal(pagesOf(encoded(text, encoding))[0].text, text.replace('\ufeff', ''));
 });
 
+test('a byte order mark outweighs an invalid byte', () => {
+    const bytes = Buffer.concat([Buffer.from('\ufeffthe café is open '), Buffer.from([0xff])]);
+    assert.equal(pagesOf(bytes)[0].text, 'the café is open \ufffd');
+});
+
 test('the user can choose another encoding', () => {
     assert.equal(pagesOf(encoded('да', 'CP866'), { encoding: 'ibm866' })[0].text, 'да');
 });
