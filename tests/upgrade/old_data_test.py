@@ -101,7 +101,7 @@ class BelowTheFloor(Archive):
             start()
             until(lambda: identity.read_bytes() != before, "the identity changes", longest_pause=0.001)
             for process in self.cluster.processes:
-                if process.words[0].endswith(("/logd", "/parley")):
+                if Path(process.words[0]).name in ("logd", "parley"):
                     process.kill()
 
         kill_once_the_identity_changes(lambda: self.site.start_nodes(upgrade_data="yes", wait=False))
@@ -168,7 +168,7 @@ class Release_0_1(BelowTheFloor, ClusterCase):
         for name in "logd-1", "logd-2", "logd-3", "dev.json", "secret":
             os.rename(name, f"dev/{name}")
         shutil.copy("dev/secret", "secret")
-        self.parley("dev", "--detach", "--dir", "dev").want("it starts", 0, "page:")
+        self.cluster.dev()
         status = self.site.watch("status", "--cluster-tls", "require", "--json", "--dir", "dev").ok()
         self.assertEqual(status.want("its nodes have certificates", 0, '"cert_days":36').json["level"], HIGHEST)
         self.assert_chats("at the end")

@@ -301,7 +301,7 @@ step('nodes are upgraded one at a time, and one is rolled back in between', asyn
     await changeNode(3, BUILD);
     await assert.rejects(cluster.parley('cluster', 'upgrade'), {
         code: 10,
-        stderr: new RegExp(`node 1 supports only cluster level ${OLD_LEVEL}`),
+        stderr: new RegExp(`node 1 runs ${RELEASE}`),
     });
     await changeNode(1, BUILD);
 });
@@ -311,7 +311,7 @@ step('front-ends are upgraded one at a time, and the open page carries on', asyn
     for (const j of [1, 2]) {
         await assert.rejects(cluster.parley('cluster', 'upgrade'), {
             code: 10,
-            stderr: new RegExp(`every front-end is upgraded.* runs? ${RELEASE}`),
+            stderr: new RegExp(`front-end \\S+ runs ${RELEASE}`),
         });
         await cluster.stopFront(j);
         await post(3 - j);
@@ -350,12 +350,8 @@ step(`after the level is raised, logd of ${RELEASE} refuses the data directory`,
     for (let attempt = 0; attempt < 2; attempt++)
         assert.match(await cluster.parley('cluster', 'upgrade'), RegExp(`level is ${NEW_LEVEL}`));
     assert.equal(await cluster.end('logd-3', 'SIGTERM'), 0);
-    const node = ['--node', '3', '--dir', cluster.path('logd-3'), ...dataKey()];
-    const addresses = ['--client', cluster.address(3), '--peer', cluster.address(103)];
-    await assert.rejects(run(`${OLD}/logd`, [...node, ...addresses], { timeout: PATIENCE_MS }), {
-        code: 2,
-        stderr: /identity/,
-    });
+    await assert.rejects(cluster.startNode(3, undefined, { build: OLD }), /identity/);
+    assert.equal(await cluster.end('logd-3', 'SIGTERM'), 2);
     await cluster.startNode(3, undefined, { build: BUILD });
     await settled();
     await checkChannel();

@@ -11,7 +11,7 @@ from kit import TOP, main
 class Preinst(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for folder in "etc/parley", "srv/my data", "var/lib/dpkg", "package/DEBIAN", "package/usr":
+        for folder in "etc/parley", "var/my data", "var/lib/dpkg", "package/DEBIAN", "package/usr":
             (self.root / folder).mkdir(parents=True)
         package = self.root / "package"
         (package / "usr/logd").touch()
@@ -31,13 +31,13 @@ class Preinst(unittest.TestCase):
         self.assertEqual((self.root / "usr/logd").exists(), done.returncode == 0, done.stderr)
         return done.stderr if done.returncode else ""
 
-    def node(self, level, settings="[logd]\ndir = /srv/my data\n", name="logd.ini"):
-        (self.root / "srv/my data/identity").write_text(f"parley-identity {level}\n{{}}\n")
+    def node(self, level, settings="[logd]\ndir = /var/my data\n", name="logd.ini"):
+        (self.root / "var/my data/identity").write_text(f"parley-identity {level}\n{{}}\n")
         (self.root / "etc/parley" / name).write_bytes(settings.encode())
 
     def test_a_new_machine_is_accepted(self):
         self.assertEqual(self.install(), "")
-        (self.root / "etc/parley/logd.ini").write_text("[logd]\ndir = /srv/new\n")
+        (self.root / "etc/parley/logd.ini").write_text("[logd]\ndir = /var/new\n")
         self.assertEqual(self.install(), "")
 
     def test_the_floor_is_that_of_logd(self):
@@ -45,10 +45,10 @@ class Preinst(unittest.TestCase):
         self.node(floor)
         self.assertEqual(self.install(), "")
         self.node(floor - 1)
-        self.assertIn(f"/srv/my data is at cluster level {floor - 1}", self.install())
+        self.assertIn(f"/var/my data is at cluster level {floor - 1}", self.install())
 
     def test_settings_are_read_as_people_save_them(self):
-        settings = '\ufeff[logd]\r\n# dir = /old\r\n\tdir="/srv/my data"  ; big disk\r\n#upgrade-data = yes\r\n'
+        settings = '\ufeff[logd]\r\n# dir = /old\r\n\tdir="/var/my data"  ; big disk\r\n#upgrade-data = yes\r\n'
         self.node(10, settings, "logd-2.ini")
         self.assertIn("upgrade-data = yes", self.install())
         self.node(10, settings + "upgrade-data = Yes # once\r\n", "logd-2.ini")

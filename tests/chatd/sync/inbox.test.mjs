@@ -248,7 +248,7 @@ describe('the inbox', { concurrency: true }, () => {
     test('@online mentions the connected members and those who are named', LIMIT, async () => {
         const [kai, lea, max, noa] = people('kai', 'lea', 'max', 'noa');
         const c = await group(kai, [lea, max, noa]);
-        const { hereMention } = await connect(lea);
+        await connect(lea);
         const mentioned = async (chat, ment) => {
             const { s } = await kai.say(chat, 'Anyone?', { ment });
             const lists = await Promise.all(
@@ -256,11 +256,11 @@ describe('the inbox', { concurrency: true }, () => {
             );
             return lists.map((list) => seqs(list).includes(s));
         };
-        assert.deepEqual(await mentioned(c, [hereMention, 'noa']), [true, false, true]);
-        assert.deepEqual(await mentioned(c, [hereMention, '@all']), [true, true, true]);
+        assert.deepEqual(await mentioned(c, ['@online', 'noa']), [true, false, true]);
+        assert.deepEqual(await mentioned(c, ['@online', '@all']), [true, true, true]);
         const crowd = Array.from({ length: 256 }, (_, i) => `crowd${i}`);
         const large = await group(kai, [lea, max, noa, ...crowd], 'large');
-        assert.deepEqual(await mentioned(large, [hereMention]), [true, false, false]);
+        assert.deepEqual(await mentioned(large, ['@online']), [true, false, false]);
     });
 
     test('a user who turns read receipts off reads unseen', LIMIT, async () => {
