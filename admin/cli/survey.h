@@ -87,7 +87,8 @@ MUST_CHECK int survey_ask_mapped(struct survey *survey);
 enum survey_place survey_place(const struct said *said);
 /* Whether another node is connected to the node of this number. */
 bool survey_connected(const struct survey *survey, uint64_t number);
-unsigned survey_all_know(const struct survey *survey); /* The lowest of those, or UINT_MAX. */
+/* The highest cluster level that all responding nodes support, or UINT_MAX. */
+unsigned survey_all_know(const struct survey *survey);
 /* The level of the cluster, as the node with the newest map has it; 0: nobody belongs to one. */
 unsigned survey_level(const struct survey *survey);
 

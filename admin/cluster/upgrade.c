@@ -136,11 +136,10 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_CLUSTER_UPGRADE = {
     .name = "cluster upgrade",
-    .summary = "Finish an upgrade by raising the cluster level",
+    .summary = "Finish an upgrade now",
     .details =
         "The command enables the new release's features at once, instead of after the waiting "
-        "period. Every node and front-end must run that release. It cannot be undone: older "
-        "releases no longer start on the cluster's data directories.",
+        "period. Every node and front-end must run that release. You cannot roll back afterward.",
     .example = "parley cluster upgrade",
     .shared = CLI_CLUSTER,
     .run = run,

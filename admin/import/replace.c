@@ -20,7 +20,7 @@
 #include "log/base/bytes.h"
 #include "raft/part/keep.h"
 
-/* The most members to remove in one event. Older front-ends cannot repair more. */
+/* The most members to remove in one event. */
 enum { KICKS_MAX = 500 };
 
 /* ---- finding and checking the chat ---- */

@@ -51,7 +51,7 @@ static int op_admin_users_count(struct rpc *rpc)
     int err = db_get(task, stream, slice_str(DIRECTORY_LISTS_COMPLETE), &item);
     if (err != 0) return err;
     if (item.version == 0)
-        return rpc_fail(rpc, FAULT_OP, "users can be counted once the cluster upgrade is complete");
+        return rpc_fail(rpc, FAULT_OP, "users can be counted once the directory has been indexed");
 
     struct store_query query = query_attributes(stream, slice_str(USER_ENTRIES), PAGE_ENTRIES);
     if (from.len > 0) query.after = db_name(task, USER_ENTRIES, from);

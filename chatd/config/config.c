@@ -540,9 +540,7 @@ static const struct option OPTIONS[] = {
     {"health-messages", "on|off",
      "tell administrators and channels about health conditions, by message and email (default: on)",
      set_health_messages},
-    {"upgrade-days", "1-90",
-     "after an upgrade, allow a rollback for this many days before raising the cluster level "
-     "(default: 7)",
+    {"upgrade-days", "1-90", "after an upgrade, allow a rollback for this many days (default: 7)",
      set_upgrade_days},
     {"apns", "SERVER",
      "send push notifications to your iOS app through this server: https://api.push.apple.com",

@@ -6,7 +6,7 @@
  * Version 0.3 stored these chats as ordinary groups with an owner. There are two ways to recognize
  * such a chat: its id is a hash of its initial members, or it was imported and has no settings. The
  * chat is converted before anybody can act as its owner or admin.
- * Thread: the task's. Errors: those of chatd/db/db.h. Tests: group_dm_test, old_group_dm_test. */
+ * Thread: the task's. Errors: those of chatd/db/db.h. Tests: group_dm_test, old_data_0_3_test. */
 #ifndef CHATD_DB_GROUP_DM_H_
 #define CHATD_DB_GROUP_DM_H_
 

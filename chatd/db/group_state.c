@@ -13,7 +13,7 @@
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
 
-/* The most members to remove in one kick event. Older front-ends cannot repair more. */
+/* The most members to remove in one kick event. */
 enum { KICKS_MAX = 500 };
 
 const char *group_kind(struct chat_rules rules, bool archived)

@@ -723,6 +723,8 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define RECORD_FRONT_END "f/"
 #define RECORD_BACKUP_FOLDER "repository/" /* A kind of record (chatd/health/records.h). */
 #define RECORD_BUCKET "x/"
+#define RECORD_UPGRADE "u/" /* Its only name is the next one. */
+#define UPGRADE_WAITING "waiting"
 
 /* <name>#<letter> holds a part of an encrypted document (admin/config/vault.h). */
 #define VAULT_STREAM "sys/config"

@@ -11,8 +11,7 @@
 #include "log/base/pack.h"
 
 enum { HEADER_BYTES_MAX = 512 }; /* The largest TIMER_HEADER attribute, including its key. */
-/* Added to the stored state of a series. Version 0.4 rejects such a state, so it cannot fire the
- * series once and then remove it. */
+/* Added to the stored state of a series. */
 enum { STATE_REPEATS = TIMER_FAILED + 1 };
 
 static struct slice slot_key(struct task *task, const char *prefix, const struct timer *timer,

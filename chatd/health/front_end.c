@@ -98,25 +98,21 @@ void front_end_register(struct task *task, struct front_end *self, const struct 
 {
     struct worker *worker = self->worker;
     json_t *known = records_read(task, HEALTH_STREAM, RECORD_FRONT_END);
-    if (known == NULL || worker->stop.under_way) return;
+    if (known == NULL || worker->stop.under_way || upgrade_notice_rollback(task, known) != 0)
+        return;
     const json_t *old = json_object_get(known, self->key);
     struct index_probe probe = {
         .current = worker->front->config->index.folder,
         .candidates = {json_member_text(old, "index"), json_member_text(old, "old_index")}};
     const char *absent =
         old == NULL && json_object_size(known) > 0 ? find_absent(task, known) : NULL;
-    /* If an older version wrote the record, this front-end may have been rolled back for a while.
-     */
-    const json_t *before = absent != NULL ? json_object_get(known, absent) : old;
-    if (before != NULL && health_number(before, "level") < LEVEL_MAX && upgrade_cancel(task) != 0)
-        return;
     if (old != NULL) health_offload(task, worker, probe_indexes, &probe);
     if (absent != NULL) (void)!record_write(task, RECORD_FRONT_END, absent, NULL);
     if (worker->stop.under_way) return;
-    json_t *record =
-        json_pack("{s:s, s:i, s:I, s:b, s:o*, s:s*}", "name", self->name, "level", LEVEL_MAX,
-                  "cluster", (json_int_t)client_cluster(task->client), "running", true, "index",
-                  json_string(probe.current), "old_index", probe.abandoned);
+    json_t *record = json_pack("{s:s, s:i, s:i, s:I, s:b, s:o*, s:s*}", "name", self->name, "level",
+                               LEVEL_MAX, "upgrade_days", (int)worker->front->config->upgrade_days,
+                               "cluster", (json_int_t)client_cluster(task->client), "running", true,
+                               "index", json_string(probe.current), "old_index", probe.abandoned);
     if (!json_equal(db_json(task, record), old))
         (void)!record_write(task, RECORD_FRONT_END, self->key, record);
     record_bucket(task, db_json(task, bucket_url(self)), false);
@@ -163,11 +159,11 @@ static json_t *session_json(const struct front_end *self)
     const struct front *front = worker->front;
     int64_t from_ms = 0, until_ms = 0;
     (void)https_validity(front->https, &from_ms, &until_ms);
-    json_t *session =
-        json_pack("{s:o*, s:o*, s:I, s:I, s:s, s:i, s:i}", "name", json_string(self->name), "key",
-                  json_string(self->key), "id", (json_int_t)self->id, "member",
-                  (json_int_t)assignment_self(worker->jobs.assignment), "version", parley_version,
-                  "level", LEVEL_MAX, "upgrade_days", (int)front->config->upgrade_days);
+    /* Only 0.5 reads `member`. Without it, that version takes this front-end for one of 0.3. */
+    json_t *session = json_pack("{s:o*, s:o*, s:I, s:I, s:s, s:i}", "name", json_string(self->name),
+                                "key", json_string(self->key), "id", (json_int_t)self->id, "member",
+                                (json_int_t)assignment_self(worker->jobs.assignment), "version",
+                                parley_version, "level", LEVEL_MAX);
     json_object_update_new(
         session,
         json_pack("{s:b, s:b, s:o*, s:I, s:I, s:I}", "mail", front->config->mail.server != NULL,

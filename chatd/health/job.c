@@ -251,7 +251,9 @@ static void check(struct task *task, void *arg)
                          !loaded                            ? ANNOUNCER_CUT_OFF
                          : should_announce(job, announcers) ? ANNOUNCER_ACTIVE
                                                             : ANNOUNCER_STANDBY);
-    upgrade_watch(task, facts, is_first(job, facts->front_ends));
+    int err = upgrade_watch(task, facts, is_first(job, facts->front_ends));
+    if (err != 0)
+        diag_warn(&job->worker->diag, "health", "cannot continue the upgrade: %s", err_text(err));
     if (facts->reports != NULL && job->worker->jobs.assignment != NULL)
         front_end_register(task, &job->self, facts);
     job->checking = false;

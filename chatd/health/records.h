@@ -8,9 +8,6 @@
 
 #include "chatd/db/cluster.h"
 
-#define RECORD_UPGRADE "u/" /* A kind of record, whose only name is the next one. */
-#define UPGRADE_WAITING "waiting"
-
 enum {
     HEALTH_RECORDS_MAX = 256, /* For each kind. */
     RECORD_NAME_BYTES_MAX = 240,

@@ -43,32 +43,65 @@ bool upgrade_obstacles(const struct health_facts *facts, struct buf *list)
 
 int64_t upgrade_due_ms(const struct health_facts *facts)
 {
-    int64_t days = 0; /* If the settings differ, the longest period applies. */
-    for (size_t i = 0; i < json_array_size(facts->front_ends); i++) {
-        int64_t own = health_number(json_array_get(facts->front_ends, i), "upgrade_days");
-        if (own > days) days = own;
+    int64_t days = 0; /* The longest period applies, even if its front-end is down. */
+    const char *key;
+    const json_t *record;
+    json_object_foreach(facts->known_front_ends, key, record)
+    {
+        if (health_number(record, "upgrade_days") > days)
+            days = health_number(record, "upgrade_days");
     }
     if (days == 0 || health_number(facts->upgrade, "level") != LEVEL_MAX) return 0;
     return health_number(facts->upgrade, "since_ms") + days * DAY_MS;
 }
 
-int upgrade_cancel(struct task *task)
+static int cancel(struct task *task)
 {
     return record_write(task, RECORD_UPGRADE, UPGRADE_WAITING, NULL);
 }
 
-/* Whether a running front-end's record is still that of an older version. The front-end then has
- * yet to cancel a period from before its rollback. */
-static bool has_old_record(const struct health_facts *facts)
+static bool is_old(const json_t *record)
+{
+    return health_number(record, "level") < LEVEL_MAX;
+}
+
+static bool has_old_record(json_t *front_ends)
 {
     const char *key;
     const json_t *record;
-    json_object_foreach(facts->known_front_ends, key, record)
+    json_object_foreach(front_ends, key, record)
     {
-        if (health_number(record, "level") < LEVEL_MAX && health_any(facts->front_ends, "key", key))
-            return true;
+        if (is_old(record)) return true;
     }
     return false;
+}
+
+int upgrade_notice_rollback(struct task *task, json_t *front_ends)
+{
+    if (!has_old_record(front_ends)) return 0;
+    int err = cancel(task);
+    const json_t *sessions = db_sessions(task, slice_str(HEALTH_STREAM));
+    const char *key;
+    json_t *record;
+    json_object_foreach(front_ends, key, record)
+    {
+        if (err != 0 || sessions == NULL) break;
+        if (!is_old(record) || health_any(sessions, "key", key)) continue;
+        json_object_set_new(record, "level", json_integer(LEVEL_MAX));
+        err = record_write(task, RECORD_FRONT_END, key, record);
+    }
+    return err;
+}
+
+/* A clock that is behind must not start the period early. */
+static int64_t latest_ms(const struct health_facts *facts)
+{
+    int64_t latest = health_clock_ms(facts);
+    for (unsigned i = 0; i < facts->nodes_count; i++) {
+        int64_t ms = health_number(json_object_get(facts->nodes[i].status, "clock"), "trusted_ms");
+        if (ms > latest) latest = ms;
+    }
+    return latest;
 }
 
 static int64_t earliest_trusted_ms(const struct health_facts *facts)
@@ -108,7 +141,7 @@ static int map_raise(struct task *task, const struct identity *current)
     return task_wait(task);
 }
 
-static void raise_level(struct task *task, const struct health_facts *facts)
+static int raise_level(struct task *task, const struct health_facts *facts)
 {
     struct audit *audit =
         audit_make(&(struct audit_event){.by_operator = true,
@@ -120,25 +153,23 @@ static void raise_level(struct task *task, const struct health_facts *facts)
     int err = task_wait(task);
     if (err == 0) err = task->scheduler->stopped ? ERR_CANCELED : map_raise(task, facts->map);
     audit_end(audit, err, NULL, NULL);
+    return err;
 }
 
-void upgrade_watch(struct task *task, const struct health_facts *facts, bool in_charge)
+int upgrade_watch(struct task *task, const struct health_facts *facts, bool in_charge)
 {
-    if (facts->map->level == 0 || facts->map->level >= LEVEL_MAX) return;
+    if (facts->map->level == 0 || facts->map->level >= LEVEL_MAX) return 0;
     struct buf *obstacles = task_buf(task);
-    if (upgrade_obstacles(facts, obstacles) || has_old_record(facts)) {
-        if (facts->upgrade != NULL) (void)!upgrade_cancel(task);
-        return;
-    }
+    if (upgrade_obstacles(facts, obstacles) || has_old_record(facts->known_front_ends))
+        return facts->upgrade != NULL ? cancel(task) : 0;
     if (obstacles->len > 0 || !in_charge || !health_is_complete(facts) || task->scheduler->stopped)
-        return;
-    int64_t now_ms = health_clock_ms(facts), due_ms = upgrade_due_ms(facts);
+        return 0;
+    int64_t now_ms = latest_ms(facts), due_ms = upgrade_due_ms(facts);
     /* A period that starts in the future was recorded while the clocks were wrong. */
     if (health_number(facts->upgrade, "level") != LEVEL_MAX ||
         health_number(facts->upgrade, "since_ms") > now_ms + DAY_MS)
-        (void)!record_write(task, RECORD_UPGRADE, UPGRADE_WAITING,
+        return record_write(task, RECORD_UPGRADE, UPGRADE_WAITING,
                             db_json(task, json_pack("{s:i, s:I}", "level", LEVEL_MAX, "since_ms",
                                                     (json_int_t)now_ms)));
-    else if (due_ms != 0 && earliest_trusted_ms(facts) >= due_ms)
-        raise_level(task, facts);
+    return due_ms != 0 && earliest_trusted_ms(facts) >= due_ms ? raise_level(task, facts) : 0;
 }

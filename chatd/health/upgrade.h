@@ -16,10 +16,12 @@
 bool upgrade_obstacles(const struct health_facts *facts, struct buf *list);
 /* Return the Unix time at which the waiting period ends, or 0 if it has not begun. */
 int64_t upgrade_due_ms(const struct health_facts *facts);
-/* Cancel the waiting period. Errors: those of record_write. */
-MUST_CHECK int upgrade_cancel(struct task *task);
+/* Cancel the waiting period if an older version wrote one of these front-ends' records, because it
+ * may have run while no new front-end did. Call this before replacing or deleting a record. Those
+ * of absent front-ends are updated, so that they count only once. Errors: those of record_write. */
+MUST_CHECK int upgrade_notice_rollback(struct task *task, json_t *front_ends);
 /* Start or cancel the period, or raise the level. Only the front-end that is `in_charge` starts or
- * raises. Errors are ignored, because each health check repeats this call. */
-void upgrade_watch(struct task *task, const struct health_facts *facts, bool in_charge);
+ * raises. After an error, the next call tries again. */
+MUST_CHECK int upgrade_watch(struct task *task, const struct health_facts *facts, bool in_charge);
 
 #endif /* CHATD_HEALTH_UPGRADE_H_ */

@@ -36,8 +36,7 @@ bool provider_enabled(const struct front_apps *apps, enum notification_channel w
  * - Browser: i64 `made_ms`; slices `address`, `browser` and `site`; keys.point; keys.auth.
  * - Native app: i64 `made_ms`; varint (SUBSCRIPTION_ADDRESS_BYTES_MAX + `way`); slices `address`
  *   and `browser`.
- * An older version that supports only browsers reads the varint as the length of `address`, finds
- * it too long, and ignores the subscription. */
+ * The varint is larger than the length of any `address`, which tells the two apart. */
 struct subscription {
     enum notification_channel way;
     int64_t made_ms;

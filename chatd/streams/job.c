@@ -100,10 +100,10 @@ static int64_t expire_namespace(struct task *task, const struct namespace *names
 
 uint64_t streams_expire_keys(struct task *task, struct worker *worker)
 {
+    (void)worker;
     struct namespace *all;
     size_t count;
     int64_t pause_ms = IDLE_PAUSE_MS;
-    (void)worker;
     if (namespace_list(task, &all, &count) != 0) return IDLE_PAUSE_MS;
     const struct task_block *mark = task_mark(task);
     task->deadline_ms = DEADLINE_MS;
@@ -159,9 +159,9 @@ static bool settle_page(struct task *task)
 
 uint64_t streams_finish_deletions(struct task *task, struct worker *worker)
 {
+    (void)worker;
     const struct task_block *mark = task_mark(task);
     uint64_t until_ms = env_now_ms(task->env) + WORK_MS;
-    (void)worker;
     while (settle_page(task)) {
         if (env_now_ms(task->env) >= until_ms) return BUSY_PAUSE_MS;
         task_free_since(task, mark);

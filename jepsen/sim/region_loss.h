@@ -13,7 +13,7 @@
 
 struct region_loss; /* Opaque. Made by region_loss_begin, freed by region_loss_free. */
 
-/* Set the preferred leader zones of a new cluster, if its cluster level supports them. */
+/* Set the preferred leader zones of a new cluster. */
 void region_loss_prepare(struct grid *grid);
 /* Give each pair of regions a round-trip time of 30, 80 or 150 ms, and make some packets late. Call
  * this after the clients' machines have been created. */

@@ -142,7 +142,7 @@ enum store_query_kind {
     STORE_HEAD = 1,   /* The head alone. */
     STORE_RECORDS,    /* Records from `from` on, or backwards; only those with
                          seq <= `to` when to is not 0. prefix: kinds to leave out, u16 each; these
-                         count for limit_count, and number is the seq to go on    from, 0 before the
+                         count for limit_count, and number is the seq to go on from, 0 before the
                          first. */
     STORE_RECORDS_AT, /* Records from the first whose time is at least `from` (ms) on. */
     STORE_ATTRIBUTES, /* Attributes whose key begins with prefix, after `after`, in byte order. */

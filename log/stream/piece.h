@@ -52,7 +52,7 @@ struct cold_piece {
      * erased payload, so the piece must be rewritten with a new key, or moved back to the nodes. */
     int64_t due_ms;
     /* Bitmap of the records with RECORD_PACKED. Only the piece's row has it, as a u64 after the
-     * encoding unless it is 0, so that older clients can still decode STORE_PIECES. */
+     * encoding unless it is 0. */
     uint64_t packed;
 };
 

@@ -84,15 +84,6 @@ static bool is_surplus(const struct assignment *assignment)
            assignment->others[highest_other(assignment)].id < assignment->self.id;
 }
 
-unsigned assignment_others(const struct assignment *assignment,
-                           uint64_t ids[ASSIGNMENT_MEMBERS_MAX])
-{
-    unsigned count = 0;
-    for (unsigned i = 0; i < assignment->others_count; i++)
-        if (!assignment->others[i].leaving) ids[count++] = assignment->others[i].id;
-    return count;
-}
-
 /* ---- sending heartbeats ---- */
 
 static void send_heartbeat(struct assignment *assignment)

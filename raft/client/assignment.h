@@ -58,9 +58,6 @@ static inline bool assignment_is_member_id(uint64_t id)
 {
     return id >> 40 == ASSIGNMENT_NOBODY >> 40;
 }
-/* List the ids of the other members that are not leaving, and return their number. */
-unsigned assignment_others(const struct assignment *assignment,
-                           uint64_t ids[ASSIGNMENT_MEMBERS_MAX]);
 /* Whether a lease with this owner is free: it was released, or its owner's heartbeats stopped. */
 bool assignment_gone(const struct assignment *assignment, uint64_t owner);
 

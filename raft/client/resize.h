@@ -69,8 +69,8 @@ struct client_resize {
     /* Called after each step. On failure, `why` describes the error. On success, it may say what
      * the change is waiting for. `why` is valid only during the call. These errors need an
      * operator: ERR_INVAL (too few or too many nodes), ERR_NOT_FOUND (no such node), ERR_EXISTS
-     * (node number or data directory in use), ERR_LEVEL (cluster level too low) and ERR_VERSION (a
-     * program does not support the cluster level). Other errors may be transient. */
+     * (node number or data directory in use), ERR_LEVEL (a member must be upgraded) and ERR_VERSION
+     * (a program does not support the cluster level). Other errors may be transient. */
     void (*done)(struct client_resize *req, int err, const char *why);
 };
 /* Perform the next step of the change. The client must already have the cluster map. */

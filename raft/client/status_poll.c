@@ -18,13 +18,12 @@ uint64_t status_poll_hex(const json_t *response, const char *key)
 
 /* ---- the cluster map ---- */
 
-/* Return the version of the map in a node's status. It is a JSON number at cluster level 1, and a
- * string at higher levels. */
+/* Return the version of the map in a node's status. */
 static uint64_t map_version(const json_t *response)
 {
     const json_t *map = json_object_get(response, "map");
     const char *text = json_string_value(json_object_get(map, "version"));
-    return text != NULL ? strtoull(text, NULL, 10) : status_poll_number(map, "version");
+    return text != NULL ? strtoull(text, NULL, 10) : 0;
 }
 
 /* Find the first response from the cluster member with this Raft id. */

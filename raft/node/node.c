@@ -42,7 +42,7 @@ void node_identify(struct node *node, const struct identity *identity)
 {
     CHECK(node->member.parts == NULL || identity->parts_count == node->identity.parts_count);
     node->identity = *identity;
-    node->level_needed = identity_level_needed(identity);
+    node->map.level_needed = identity_level_needed(identity);
     local_follow_map(node);
     local_list_parts(node);
 }
@@ -98,6 +98,7 @@ static int clients_open(struct node *node, char *why, size_t why_bytes)
                                   .rows = serve_wants_rows,
                                   .pin = serve_wants_pins,
                                   .seed = seed_asked,
+                                  .raises_level = map_is_level_raise,
                                   .relay = serve_wants_relay,
                                   .diag = node->diag,
                                   .arg = node};
@@ -181,7 +182,8 @@ static void say_way_out(const struct node *node, char *why, size_t why_bytes)
 int node_check_level(const char *dir, const struct identity *identity, bool upgrade_data, char *why,
                      size_t why_bytes)
 {
-    if (!level_is_unfinished(identity->level) || identity->upgrading || upgrade_data) return 0;
+    if (!level_is_unfinished(identity->level) || identity->upgrade_to != 0 || upgrade_data)
+        return 0;
     snprintf(why, why_bytes,
              "%s: the data is at cluster level %u, but a rolling upgrade needs level %u; nothing "
              "was changed. Either install version 0.5 and run `parley cluster upgrade`, or stop "
@@ -321,6 +323,7 @@ void node_view(struct node *node, struct node_view *out)
                               .low = (node_flags(node) & LINK_STATE_LOW) != 0,
                               .scarce = node->disk.scarce,
                               .expiry_ms = node->member.clock.expiry_ms,
+                              .trusted_ms = node->member.clock.trusted.ms,
                               .held_ms = node->member.clock.held_ms,
                               .backup_ms = node->map.backup_ms,
                               .restoring = node->state < NODE_RUNNING && node->seeding.cluster != 0,

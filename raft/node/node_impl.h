@@ -174,6 +174,7 @@ void node_stop_tick(struct node *node); /* Stopping goes on; it may free the nod
 /* ---- node_map.c: the cluster map, and what follows from it ---- */
 
 struct node_map {
+    unsigned level_needed;    /* identity_level_needed, for the links. */
     uint64_t folder;          /* Drawn at each start: names our folder while it is empty. */
     struct identity heard;    /* The newest map heard of; version 0: none since the start. */
     struct job_list saving;   /* A map that is being written to disk. */
@@ -199,8 +200,9 @@ bool map_is_newest(const struct node *node); /* No newer one was heard of, and o
 /* The cluster's level has risen, and the identity file does not say so yet. Until it does, entries
  * and rows are refused: an older build must reject the folder before a new format is in it. */
 bool map_awaits_level(const struct node *node);
-void map_close(struct node *node);            /* Waits for a map that is being written. */
-void map_abandon(struct node *node);          /* The same when env is gone. */
+bool map_is_level_raise(void *node, struct slice txn); /* See struct serve_config. */
+void map_close(struct node *node);                     /* Waits for a map that is being written. */
+void map_abandon(struct node *node);                   /* The same when env is gone. */
 void map_say(struct node *node, uint64_t to); /* Send the map, or to a distant peer its version. */
 /* Somebody knows where the other nodes are now: links go there until a newer map comes. False: this
  * is not our map with other addresses. */
@@ -323,7 +325,6 @@ struct node {
     struct env_file *lock;
     enum node_state state;
     struct identity identity;
-    unsigned level_needed; /* identity_level_needed, for the links. */
     struct store_budget budget;
     struct part_share share; /* Of each partition, by now: node_turn.c's. */
     struct serve *serve;

@@ -13,6 +13,7 @@
  * one distant node after the other, which makes up for lost announcements and tests idle links. */
 #include <stdio.h>
 
+#include "log/base/level.h"
 #include "log/base/mutant.h"
 #include "raft/node/node_impl.h"
 #include "raft/wire/map_txn.h"
@@ -243,6 +244,25 @@ void map_replaced(struct node *node, uint64_t by)
 bool map_awaits_level(const struct node *node)
 {
     return node->map.heard.level > node->identity.level && node->map.again_ms == 0;
+}
+
+bool map_is_level_raise(void *arg, struct slice txn)
+{
+    const struct node *node = arg;
+    struct identity next = node->identity;
+    if (node->state != NODE_RUNNING || next.level >= LEVEL_MAX || level_is_unfinished(next.level))
+        return false;
+    for (unsigned i = 0; i < next.nodes_count; i++) {
+        struct link_alive peer;
+        if (links_said(node->member.links, next.nodes[i].number, &peer) && peer.level < LEVEL_MAX)
+            return false;
+    }
+    struct buf raise = {0};
+    next.level = LEVEL_MAX;
+    next.version++;
+    bool same = map_txn_encode(&next, &raise) == 0 && slice_equal(buf_bytes(&raise), txn);
+    buf_free(&raise);
+    return same;
 }
 
 void map_close(struct node *node)

@@ -112,12 +112,12 @@ int member_links_create(struct node *node, struct links **out, char *why, size_t
 {
     struct links_peer peers[NODES_MAX];
     unsigned count = map_peers(node, &node->identity, peers);
-    node->level_needed = identity_level_needed(&node->identity);
+    node->map.level_needed = identity_level_needed(&node->identity);
     struct links_config config = {
         .cluster = node->identity.cluster,
         .self = identity_raft_id(node->identity.incarnation, node->identity.node),
         .boot = node->member.boot,
-        .level = &node->level_needed,
+        .level = &node->map.level_needed,
         .listen = node->config.listen_peer,
         .peers = peers,
         .peers_count = count,

@@ -87,21 +87,17 @@ static void removals_commit(struct node *node)
     if (place->version != node->identity.version || place->putting) return;
     if (local_part(node, 0) == NULL || !part_leads(node->member.parts[0])) return;
     struct identity next = node->identity;
-    struct buf map = {0}, encoded = {0};
-    struct map_txn txn;
+    struct buf encoded = {0};
     for (unsigned p = 0; p < next.parts_count; p++)
         if (place->left[p]) replicas_drop_leaving(&next.placement.parts[p]);
     next.placement.listed = true;
     next.version++;
-    identity_put_map(&next, &map);
-    map_txn_init(&txn, buf_bytes(&map), next.version);
-    CHECK(txn_encode(&txn.txn, &encoded) == 0); /* The map did not grow, so it fits. */
+    CHECK(map_txn_encode(&next, &encoded) == 0); /* The map did not grow, so it fits. */
     place->version = 0;
     place->putting = true;
     place->txn = (struct part_txn){.txn = buf_bytes(&encoded), .done = put_done};
     part_txn(node->member.parts[0], &place->txn);
     buf_free(&encoded);
-    buf_free(&map);
 }
 
 /* ---- periodic work ---- */

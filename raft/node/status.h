@@ -3,7 +3,7 @@
  * Thread: the loop's. Format of the JSON:
  *   {"version": see admin/version, "node": 1, "client": "HOST:PORT", "peer": "HOST:PORT",
  *    "cluster": "16 hex digits" or null while it belongs to none, "incarnation": 1, "raft_id": 257,
- *    "backup": 2 (1: a backup needs free space on the node; absent: it has no backups),
+ *    "backup": 2 (a constant, which parley of 0.5 checks),
  *    "restoring": false (true: it has part of a restore's data, and no cluster yet),
  *    "copy_awaits": 0 (see status_copy_awaits), "possible_loss": false, "overwritten": 0 (entries),
  *    "superseded": {"cluster": hex, "by": hex, "text": advice} (only if the node has stopped),
@@ -40,7 +40,8 @@
  *        "overdue_ms": 0, "sweeping": false, "moved_bytes": 0, "recalled_bytes": 0,
  *        "requests": 0, "failures": 0} (see raft/cold/monitor.h and mover.h),
  *    "clock": {"wall_ms": 1, "entries_ms": 1 (the latest entry's time, if that is later),
- *        "expiry_ms": 1 (see trusted_time.h; 0: paused), "held_ms": 0 (behind the clocks)},
+ *        "expiry_ms": 1 (see trusted_time.h; 0: paused), "held_ms": 0 (behind the clocks),
+ *        "trusted_ms": 1 (later than expiry_ms if the clocks were set back)},
  *    "clients": {"connections": 1, "tails": 0, "sessions": 0, "open": 0, "txns": 0, "queries": 0,
  *        "relayed": 0 (connections through a peer), "relayed_from": "HOST:PORT" (the latest one),
  *        "tails_limit": 1, "tails_refused": 0, "sessions_refused": 0, "full": false (lately),

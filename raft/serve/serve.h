@@ -38,6 +38,9 @@ struct serve_config {
     int (*pin)(void *arg, uint64_t whom, const struct cut_message *pins);
     /* A step of WIRE_SEED, for a node of no cluster. 0 or ERR_*. */
     int (*seed)(void *arg, struct slice step);
+    /* Whether this encoded transaction only raises the cluster level, to one that the nodes
+     * support. That is the one change of the map that a front-end may make. May be NULL. */
+    bool (*raises_level)(void *arg, struct slice txn);
     /* A client wants to be relayed to node relay->to: as links_relay. May be NULL. */
     bool (*relay)(void *arg, struct link_relay *relay, struct env_address *address);
     void *arg;         /* Of all of them. */

@@ -210,6 +210,13 @@ static void txn_done(struct part_txn *txn, int err, const struct outcome *outcom
     txn_release(&request->base);
 }
 
+static bool may_raise_level(const struct serve_conn *c, struct slice txn)
+{
+    const struct serve_config *config = &c->serve->config;
+    return c->role == CERT_FRONT_END && config->raises_level != NULL &&
+           config->raises_level(config->arg, txn);
+}
+
 int serve_take_txn(struct serve_conn *c, struct slice body)
 {
     struct serve *serve = c->serve;
@@ -221,6 +228,8 @@ int serve_take_txn(struct serve_conn *c, struct slice body)
     if (err != 0) return serve_refuse(c, err, "invalid transaction");
     struct part *part = part_of(serve, txn.stream);
     err = request_barred(c, WIRE_TXN, txn.stream, part);
+    if (err == ERR_ROLE && may_raise_level(c, m.txn))
+        err = request_barred(c, WIRE_TXN, no_stream, part);
     if (txn.cold_kind != TXN_COLD_NONE) err = ERR_PERM; /* Only the leader may move records. */
     txn_free(&txn);
     serve->stats.txns_count++;

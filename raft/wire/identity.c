@@ -290,8 +290,10 @@ static int parse_own(struct slice json, struct identity *out)
         out->node = (uint8_t)node;
         out->incarnation = (uint32_t)incarnation;
         out->formed = json_is_true(formed);
-        out->upgrading = parse_integer(object, "upgrade_from", 1, LEVEL_MAX, &from);
-        if (out->upgrading) out->level = (unsigned)from;
+    }
+    if (good && parse_integer(object, "upgrade_from", 1, LEVEL_MAX, &from)) {
+        out->upgrade_to = out->level;
+        out->level = (unsigned)from;
     }
     json_decref(object);
     return good ? 0 : ERR_INVAL;
@@ -542,7 +544,8 @@ static int text_parse(struct slice text, struct identity *out, char *why, size_t
     snprintf(why, why_bytes, "%s", err_text(ERR_CORRUPT));
     if (level == 0) return ERR_CORRUPT;
     /* The first line has no checksum, so damage there must not look like a later version. */
-    if (body_parse(json, out)) return out->upgrading || out->level == level ? 0 : ERR_CORRUPT;
+    if (body_parse(json, out))
+        return level == (out->upgrade_to != 0 ? out->upgrade_to : out->level) ? 0 : ERR_CORRUPT;
     if (level <= LEVEL_MAX) return ERR_CORRUPT;
     say_level(level, why, why_bytes);
     return ERR_VERSION;

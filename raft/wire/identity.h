@@ -81,7 +81,7 @@ struct identity {
     uint8_t node;                       /* Which of them this is. */
     uint32_t incarnation;               /* Of this folder, from 1. */
     bool formed;
-    bool upgrading; /* Set by identity_load if the file has `upgrade_from`. */
+    unsigned upgrade_to; /* From identity_load: the file's level if it has `upgrade_from`, or 0. */
 };
 
 static inline bool identity_is_restored(uint64_t cluster)

@@ -49,6 +49,17 @@ void map_txn_init(struct map_txn *out, struct slice map, uint64_t version)
                             .sets_count = count};
 }
 
+int map_txn_encode(const struct identity *next, struct buf *out)
+{
+    struct buf map = {0};
+    struct map_txn txn;
+    identity_put_map(next, &map);
+    map_txn_init(&txn, buf_bytes(&map), next->version);
+    int err = txn_encode(&txn.txn, out);
+    buf_free(&map);
+    return err;
+}
+
 uint64_t map_pieces_join(struct slice rows, uint32_t count, struct buf *out)
 {
     struct reader r = reader_of(rows);

@@ -26,6 +26,9 @@ struct map_txn {
 /* Build the transaction that stores `map`, which is JSON, as `version` (at least 2). `map` is
  * borrowed while `out` is in use. */
 void map_txn_init(struct map_txn *out, struct slice map, uint64_t version);
+/* Append the encoded transaction that stores `next`, under its own version. Fails as txn_encode
+ * does. */
+MUST_CHECK int map_txn_encode(const struct identity *next, struct buf *out);
 
 /* Return the attribute key for a piece of the map. `piece` must be below MAP_PIECES_MAX. */
 struct slice map_piece_key(unsigned piece);

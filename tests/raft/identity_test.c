@@ -164,7 +164,7 @@ Test(identity, the_first_line_of_a_folder_is_its_level)
     free(text);
     cr_assert_eq(identity_load(env, dir.path, 3, &got, why, sizeof why), 0, "%s", why);
     cr_expect_eq(got.level, 14);
-    dir_put(&dir, "identity", 16, slice_str("99\n"));
+    dir_put(&dir, "identity", 16, slice_str("99\n["));
     cr_expect_eq(identity_load(env, dir.path, 3, &got, why, sizeof why), ERR_VERSION);
     cr_expect(strstr(why, "level 99") != NULL, "%s", why);
 }
@@ -184,7 +184,7 @@ Test(identity, an_unfinished_upgrade_is_saved_at_the_newest_level_and_loaded_at_
     cr_expect_not_null(memmem(text, bytes, "\"level\":15,", 11));
     free(text);
     cr_assert_eq(identity_load(env, dir.path, 3, &got, why, sizeof why), 0, "%s", why);
-    cr_expect(got.level == 2 && got.upgrading);
+    cr_expect(got.level == 2 && got.upgrade_to == 15);
     cr_expect_null(strstr(got.others, "upgrade_from"), "it must not spread with the map");
 }
 

@@ -184,7 +184,7 @@ static int fetch(struct draft *draft, const struct backup_progress *progress)
     int err = cut_take(link, cut);
     if (err != 0) return err;
     segment_put_head(
-        &(struct segment_head){client_cluster(link->client), client_level(link->client),
+        &(struct segment_head){client_cluster(link->client), client_map_level(link->client),
                                progress->backup_ms, cut->time_ms, draft->name.id,
                                draft->capture->repository},
         &draft->pending);

@@ -10,8 +10,6 @@ import { labeled } from '../ui/forms.js';
 import { secondFactorCard } from './factor_screens.js';
 import { card, Steps } from './steps.js';
 
-export { card };
-
 /* May the link's user replace this tab's? */
 export function askSwitch(user, other) {
     return chooseDialog(
@@ -49,15 +47,6 @@ export function signInText(link) {
     if (!link?.signin) return t('Log in to continue.');
     const why = new Map(Object.entries(answers())).get(link.signin);
     return why ?? t('Single sign-on failed. Contact your administrator.');
-}
-
-/* For pages that embed Parley's modules; login_methods.js is our own login page. ways: the elements
- * of the page's login methods. */
-export function showSignIn(link, ways) {
-    const cover = card(t('Welcome to Parley'), signInText(link), ...ways, pasteForm());
-    document.body.append(cover);
-    const first = cover.querySelector('input[name=login]') ?? cover.querySelector('button');
-    /** @type {HTMLElement} */ (first).focus();
 }
 
 /* Why a session is over: in short, and what that means. @returns {Record<string, [string, string]>} */

@@ -271,7 +271,7 @@ export class Peer {
 
     tellPicture() {
         if (this.channel.readyState !== 'open') return;
-        // Version 0.2 shows a picture only after 'video', so 'screen' is a prefix to that.
+        // The peer shows a picture only after 'video'. 'screen' says what kind it is.
         if (this.shows === 'screen') this.channel.send('screen');
         this.channel.send(this.shows ? 'video' : 'audio');
     }

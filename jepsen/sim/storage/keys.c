@@ -17,7 +17,7 @@ static const char KEY_FILE[] = "/etc/data.key";
 struct machine {
     struct sim_keys *keys;
     struct grid_node *node;
-    /* The node has had a key and the required cluster level from the start. */
+    /* The node has had a key from the start. */
     bool always_encrypted;
     /* The node has reported that it stores no plaintext, so it must not write any again. */
     bool encrypted;
@@ -233,7 +233,7 @@ static void plaintext_search(struct machine *m)
                       m->node->name);
 }
 
-/* Get the node's key usage and cluster level, as an operator would see them in its status. Returns
+/* Get the node's key usage, as an operator would see it in its status. Returns
  * false if the node is not a running member of the cluster. */
 static bool usage_get(const struct grid_node *node, struct key_usage *usage)
 {

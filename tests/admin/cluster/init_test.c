@@ -59,8 +59,7 @@ static void nodes_run(unsigned members, unsigned last, const unsigned levels[NOD
         int len = snprintf(said[i], TEXT_BYTES,
                            "{\"node\":%u,\"client\":\"127.0.0.1:%u\",\"peer\":\"127.0.0.1:1\"",
                            numbers[i], ports[i]);
-            len +=
-                snprintf(said[i] + len, TEXT_BYTES - (size_t)len, ",\"level_max\":%u", levels[i]);
+        len += snprintf(said[i] + len, TEXT_BYTES - (size_t)len, ",\"level_max\":%u", levels[i]);
         if (i < members)
             len += snprintf(said[i] + len, TEXT_BYTES - (size_t)len,
                             ",\"cluster\":\"%s\",\"partitions\":[{\"last\":%u}],"

@@ -18,7 +18,7 @@ static const char NOT_KEYS[] =
     /* Parts of other names, and a key that is never written. */
     " CHAT_DESCRIPTION_START USER_GROUPS USER_PROFILE USER_ACCESS USER_RESETS USER_PREFS TIMER_BODY"
     " USER_PROVIDER KEYS_DIRECTORY KEYS_ONE_TIME FILE_STATE ORG_PROFILE LISTS_FEED PUSH_FEED"
-    " CHAT_REFUSED ";
+    " UPGRADE_WAITING CHAT_REFUSED ";
 
 static char *read_source(const char *path)
 {

@@ -84,9 +84,14 @@ static void expect_status(const char *text)
 
 static void restart_as(unsigned front, bool old, const char *options)
 {
+    char all[512]; /* With its certificate, a front-end has fewer rights than an operator. */
+    snprintf(all, sizeof(all),
+             "--cluster-tls require --cluster-cert '%s/certs/front-end.pem' "
+             "--cluster-ca '%s/certs/ca.pem' %s",
+             cluster.dir.path, cluster.dir.path, options);
     cluster_kill(&cluster, "chatd", front, SIGTERM);
     acts_old = old;
-    cluster_restart_chatd_with(&cluster, front, options);
+    cluster_restart_chatd_with(&cluster, front, all);
     cluster_advance(5000);
 }
 
@@ -112,13 +117,21 @@ Test(upgrade, the_level_rises_on_the_date_that_status_gives_despite_restarts)
     expect_status("cluster level: 15\n");
     cr_expect_eq(status_number("upgrade_ms"), 0);
     cr_expect_eq(PARLEY("audit --action cluster.upgrade"), 0);
-    cr_expect_not_null(strstr(output, "after the waiting period"), "%s", output);
+    cr_expect_not_null(strstr(output, "chatd  finalized a cluster upgrade"), "%s", output);
 }
 
 Test(upgrade, the_longest_setting_of_any_front_end_applies)
 {
     set_up(1, 2, "on");
     restart_as(2, false, "--upgrade-days 30");
+    expect_rise_after(30);
+}
+
+Test(upgrade, the_setting_of_a_front_end_that_is_down_still_applies)
+{
+    set_up(1, 2, "on");
+    restart_as(2, false, "--upgrade-days 30");
+    cluster_kill(&cluster, "chatd", 2, SIGKILL);
     expect_rise_after(30);
 }
 
@@ -145,6 +158,19 @@ Test(upgrade, a_rollback_that_no_new_front_end_saw_starts_the_week_again)
     restart_as(1, false, "");
     skip(0);
     cr_expect_gt(status_number("upgrade_ms"), due_ms + 8 * (int64_t)DAY);
+    expect_rise_after(7);
+}
+
+Test(upgrade, so_does_a_rollback_of_a_front_end_that_never_returns)
+{
+    set_up(1, 2, "on");
+    cluster_kill(&cluster, "chatd", 1, SIGTERM);
+    restart_as(2, true, "");
+    cluster_kill(&cluster, "chatd", 2, SIGTERM);
+    cluster_set_clock_forward(8 * (uint64_t)DAY);
+    acts_old = false;
+    cluster_restart_chatd(&cluster, 1);
+    skip(0);
     expect_rise_after(7);
 }
 

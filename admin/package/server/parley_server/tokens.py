@@ -65,8 +65,8 @@ def decode_token(text: str) -> Token | None:
 def as_text(data: bytes) -> str:
     """Read UTF-8. A token is ASCII, so invalid bytes can only be in the text around it, which is ignored."""
     if b"\0" in data:
-        raise Failure("the token must be text in UTF-8; if it was saved as UTF-16, paste it instead, or convert the file "
-                      "with `iconv -f UTF-16 -t UTF-8`")
+        raise Failure("the token must be text in UTF-8; if it was saved as UTF-16, paste it instead, or convert the "
+                      "file with `iconv -f UTF-16 -t UTF-8`")
     return data.decode(errors="replace")
 
 
