@@ -322,9 +322,9 @@ void node_view(struct node *node, struct node_view *out)
                               .budget = &node->budget,
                               .low = (node_flags(node) & LINK_STATE_LOW) != 0,
                               .scarce = node->disk.scarce,
-                              .expiry_ms = node->member.clock.expiry_ms,
-                              .trusted_ms = node->member.clock.trusted.ms,
-                              .held_ms = node->member.clock.held_ms,
+                              .clock.expiry_ms = node->member.clock.expiry_ms,
+                              .clock.trusted_ms = node->member.clock.trusted.ms,
+                              .clock.held_ms = node->member.clock.held_ms,
                               .backup_ms = node->map.backup_ms,
                               .restoring = node->state < NODE_RUNNING && node->seeding.cluster != 0,
                               .env = node->env};

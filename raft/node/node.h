@@ -130,11 +130,13 @@ struct node_view {
     uint64_t overwritten_count; /* and this many entries were saved. */
     uint64_t started_ms;        /* env's clock. */
     const struct store_budget *budget;
-    bool low;           /* The disk is nearly full. */
-    bool scarce;        /* What is left of it is kept for messages, so files are refused. */
-    int64_t expiry_ms;  /* Records expire by this time (trusted_time.h); 0: none do. */
-    uint64_t held_ms;   /* How far that is behind the clocks. */
-    int64_t trusted_ms; /* The trusted time, which is ahead of clocks that were set back. */
+    bool low;    /* The disk is nearly full. */
+    bool scarce; /* What is left of it is kept for messages, so files are refused. */
+    struct {
+        int64_t expiry_ms;  /* Records expire by this time (trusted_time.h); 0: none do. */
+        uint64_t held_ms;   /* How far that is behind the clocks. */
+        int64_t trusted_ms; /* The trusted time, which is ahead of clocks that were set back. */
+    } clock;
     struct env *env;
     bool restoring;          /* It has part of a restore's data, and no cluster yet. */
     const struct node *node; /* For node_key_usage. */

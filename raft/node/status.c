@@ -346,8 +346,9 @@ static json_t *clock_json(const struct node_view *view)
         if (entry_ms > latest_ms) latest_ms = entry_ms;
     }
     return json_pack("{s:I, s:I, s:I, s:o, s:I}", "wall_ms", (json_int_t)now_ms, "entries_ms",
-                     (json_int_t)latest_ms, "expiry_ms", (json_int_t)view->expiry_ms, "held_ms",
-                     number(view->held_ms), "trusted_ms", (json_int_t)view->trusted_ms);
+                     (json_int_t)latest_ms, "expiry_ms", (json_int_t)view->clock.expiry_ms,
+                     "held_ms", number(view->clock.held_ms), "trusted_ms",
+                     (json_int_t)view->clock.trusted_ms);
 }
 
 static void member_json(const struct node_view *view, json_t *object)

@@ -7,7 +7,16 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 
 import { until } from '../lib/until.mjs';
-import { chromium, FLAGS, has, Pages, PATIENCE_MS, say, texts, writeTo } from '../web/lib/pages.mjs';
+import {
+    chromium,
+    FLAGS,
+    has,
+    Pages,
+    PATIENCE_MS,
+    say,
+    texts,
+    writeTo,
+} from '../web/lib/pages.mjs';
 
 const [mode, recoveryKey, kimsLink, lousLink] = process.argv.slice(2);
 const RECORDED = ['in the open', 'from Kim', 'from Lou', 'while Kim was away'];
