@@ -34,7 +34,13 @@ const ALWAYS = {
 };
 
 /* Every command that the model runs is recorded, by default under its first two words. */
-const COMMANDS = { 'org.second-factor': 'org.factor' };
+const COMMANDS = {
+    'org.notifications': 'org.notices',
+    'org.second-factor': 'org.factor',
+    'org.visibility': 'org.people',
+    'user.mute': 'user.silence',
+    'webhook.add': 'hook.add',
+};
 
 /** A request that changes nothing may be recorded, but need not be. @returns {Expected} */
 export const ifChanged = (changed, what, on) => ({ what, on, min: changed ? 1 : 0 });

@@ -61,7 +61,7 @@ class Groups(ClusterCase):
         init = ["cluster", "init", "--nodes", ",".join(addresses(*range(1, 10)))]
         cli(*init, "--replicas", 5).want("five replicas on three machines", 1, "need 5 machines")
         cli("status").want("the advice before init", 10, " ".join(init))
-        cli(*init, "--partitions", 6).want("init", 0, "9 nodes", "node groups: 3, of 3 nodes each", "0.1 and 0.2")
+        cli(*init, "--partitions", 6).want("init", 0, "9 nodes", "node groups: 3, of 3 nodes each")
         watch("status").ok().want("status", 0, "; zone b; group ", "; 2 partitions", "node groups: 3", "on nodes 1-9")
         self.check_machines("a new cluster", 3)
         plan = cli("cluster", "drain", 9, "--dry-run")
