@@ -209,8 +209,11 @@ void payload_explain(struct slice body, struct slice type, struct buf *out)
 {
     struct charset charset = charset_of_payload(body, type);
     bool has_nul = body.len > 0 && memchr(body.data, '\0', body.len) != NULL;
+    struct buf text = {0};
+    bool is_valid = charset_decode(body, charset, &text);
+    buf_free(&text);
     buf_str(out, "invalid_payload");
-    if (has_nul)
+    if (has_nul || !is_valid)
         buf_printf(out,
                    ": the body is not JSON when read as %s; send UTF-8, or declare the body's "
                    "real charset in Content-Type",

@@ -360,6 +360,7 @@ static int route_api(struct rpc *rpc)
     struct charset charset = charset_of_payload(body, type);
     bool is_json = slice_starts_nocase(type, "application/json");
     struct api_args args = {0};
+    (void)slice_after(body, UTF8_BOM, &body);
     if (is_json && body.len > 0) {
         struct buf *utf8 = task_buf(rpc->task);
         (void)charset_decode(body, charset, utf8);

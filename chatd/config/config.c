@@ -153,7 +153,7 @@ SETTER(outbound_dns, config_choice, &config->outbound.resolves, "proxy", "local"
 SETTER(compression, config_off, &config->no_compression)
 SETTER(previews, config_off, &config->no_previews)
 SETTER(health_messages, config_off, &config->no_health_messages)
-SETTER(upgrade_days, config_number, &config->upgrade_days, 1, 90, "1 to 90 days")
+SETTER(upgrade_days, config_number, &config->upgrade_days, 1, 90, "expected a number from 1 to 90")
 SETTER(log_level, logging_set_level, &config->logging)
 SETTER(log_format, logging_set_format, &config->logging)
 SETTER(check, config_flag, &config->check)

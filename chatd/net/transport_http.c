@@ -255,7 +255,7 @@ static void allow_page(struct http *http, const struct http_head *head)
     if (head->method == HTTP_OPTIONS) buf_str(&http->fields, ASKED);
 }
 
-/* Some editors begin a file with a byte order mark. */
+/* Some editors begin a file with a byte order mark. A webhook needs it, to choose the charset. */
 static struct slice unmarked(struct slice text)
 {
     (void)slice_after(text, "\xef\xbb\xbf", &text);
@@ -276,7 +276,7 @@ static void hand_over(struct conn *conn, const struct http_head *head, struct sl
         .trip = cookie_find_sso(conn, head),
         .host = head->host,
         .secure = conn->from.secure,
-        .body = unmarked(body),
+        .body = is_hook(head) ? body : unmarked(body),
         .address = conn_address(conn),
         .client = conn->from.client,
         .proxied = conn->from.proxied,

@@ -202,7 +202,7 @@ static const char *decode(struct slice raw, struct buf *text)
     buf_u8(text, '\0');
     if (strlen((char *)text->data) != text->len - 1)
         return "unexpected control character 0x00; this must be a text file in UTF-8. If it is "
-               "UTF-16, convert it with `iconv -f UTF-16LE -t UTF-8`";
+               "UTF-16, convert it with `iconv -f UTF-16LE -t UTF-8`, or with UTF-16BE";
     plain_text(text);
     return NULL;
 }

@@ -146,8 +146,8 @@ class Charsets(unittest.TestCase):
         self.assertEqual(hook.texts(), [text for *_, text in cases])
 
     def test_an_unreadable_body_is_refused_with_the_cause(self):
-        hook, payload = Webhook("unreadable"), self.as_json("down")
-        for actual, declared in ("utf-16-le", "UTF-8"), ("utf-16-be", "UTF-16LE"):
+        hook, payload = Webhook("unreadable"), self.as_json("エラー表")
+        for actual, declared in ("utf-16-le", "UTF-8"), ("utf-16-be", "UTF-16LE"), ("Shift_JIS", "UTF-8"):
             status, answer = self.post(hook.url, payload.encode(actual), f"application/json; charset={declared}")
             self.assertEqual(status, 400)
             self.assertRegex(answer, f"^invalid_payload: .*read as {declared}.*Content-Type")
