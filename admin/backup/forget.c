@@ -40,6 +40,7 @@ static const struct command_option OPTIONS[] = {
     {OPTION_GROUP(forget_options, rules, THINNING_OPTIONS)},
     {"dry-run", NULL, "List the backups that would be deleted, and change nothing",
      OPTION_FLAG(forget_options, dry_run)},
+    {OPTION_YES},
     {OPTION_GROUP(forget_options, folder, FOLDER_OPTIONS)},
     {0},
 };

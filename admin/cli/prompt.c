@@ -2,12 +2,28 @@
 #include "admin/cli/prompt.h"
 
 #include <stdarg.h>
+#include <stdlib.h>
 #include <strings.h>
 #include <unistd.h>
 
+static bool confirmed; /* --yes */
+
+static int set_confirmed(void *options, const char *value, const char **why)
+{
+    (void)options, (void)value, (void)why;
+    confirmed = true;
+    return 0;
+}
+
+const struct command_option PROMPT_OPTIONS[] = {
+    {"yes", NULL, "Delete without asking; required without a terminal, and with --json",
+     .set = set_confirmed},
+    {0},
+};
+
 bool prompt_possible(void)
 {
-    return !output_is_json() && isatty(STDIN_FILENO) && isatty(STDERR_FILENO) &&
+    return !confirmed && !output_is_json() && isatty(STDIN_FILENO) && isatty(STDERR_FILENO) &&
            tcgetpgrp(STDIN_FILENO) == getpgrp();
 }
 
@@ -32,15 +48,20 @@ bool prompt_continue(struct cli_link *link)
 
 int prompt_deletion(struct cli_link *link, const char *format, ...)
 {
+    char *text;
     va_list args;
-    if (output_is_json()) return 0;
     va_start(args, format);
-    vfprintf(stderr, format, args);
+    CHECK(vasprintf(&text, format, args) >= 0);
     va_end(args);
-    if (!prompt_possible()) {
-        fprintf(stderr, " Continuing, because there is no terminal to ask.\n");
-        return 0;
+    int rv = 0;
+    if (confirmed) {
+        if (!output_is_json()) fprintf(stderr, "%s\n", text);
+    } else if (!prompt_possible()) {
+        rv = cli_fail(EXIT_USAGE, "%s Nothing was changed: pass --yes to confirm", text);
+    } else {
+        fprintf(stderr, "%s This cannot be undone. ", text);
+        if (!prompt_continue(link)) rv = cli_fail(EXIT_USAGE, "canceled: nothing was changed");
     }
-    fprintf(stderr, " This cannot be undone. ");
-    return prompt_continue(link) ? 0 : cli_fail(EXIT_USAGE, "canceled: nothing was changed");
+    free(text);
+    return rv;
 }

@@ -6,13 +6,17 @@
 
 #include "admin/cli/cli.h"
 
-/* Whether the command is running interactively in a terminal. Scripts are never prompted. */
+/* --yes. Every command that calls prompt_deletion has it. */
+extern const struct command_option PROMPT_OPTIONS[];
+#define OPTION_YES "", .kind = OPTION_IS_GROUP, .group = PROMPT_OPTIONS
+
+/* Whether the command would ask: it runs in a terminal, without --yes or --json. */
 bool prompt_possible(void);
 /* Ask "Continue? [y/N]" on stderr. Returns whether the answer is yes. Unless `link` is NULL, its
  * loop keeps running during the wait, so that the nodes do not close its connections. */
 bool prompt_continue(struct cli_link *link);
-/* Describe what will be deleted on stderr, except with --json. If prompt_possible, ask whether to
- * continue. Returns 0, or an exit code after printing an error. */
+/* Describe what will be deleted, and get a confirmation from --yes or at the terminal. Without
+ * either, refuse. Returns 0, or an exit code after printing an error. */
 PRINTF_LIKE(2, 3) MUST_CHECK int prompt_deletion(struct cli_link *link, const char *format, ...);
 
 #endif /* ADMIN_CLI_PROMPT_H_ */

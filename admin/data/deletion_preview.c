@@ -16,6 +16,7 @@ enum {
 const struct command_option DELETION_OPTIONS[] = {
     {"dry-run", NULL, "Print how much would be deleted, and change nothing",
      OPTION_FLAG(deletion_options, dry_run)},
+    {OPTION_YES},
     {0},
 };
 
@@ -126,7 +127,8 @@ int deletion_preview_user(struct cli_link *link, struct slice user, const char *
 {
     struct erasure erasure = {.task = link->task, .user = user};
     struct deletion_count count = {link, dry_run, .erasure = &erasure};
-    if (!dry_run && !prompt_possible()) return 0;
+    if (!dry_run && !prompt_possible())
+        return prompt_deletion(link, "This erases the account of %s.", name);
     /* The search for holds has no time limit, so that the warning is never missing. */
     count.holds = db_json(link->task, json_array());
     int err = sync_chats(link, find_hold, &count);

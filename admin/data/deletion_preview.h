@@ -1,7 +1,7 @@
 /* admin/data/deletion_preview.h -- shows how much `chat delete` and `user erase` would delete.
  *
- * If `dry_run` is set, these functions only print the amount. Otherwise they ask for confirmation.
- * Without a terminal, they skip the question. `name` must already be escaped for the terminal.
+ * If `dry_run` is set, these functions only print the amount. Otherwise they call prompt_deletion.
+ * `name` must already be escaped for the terminal.
  *
  * Thread: the functions block, running the event loop of `link`.
  * Errors: they return 0, or an exit code after printing an error. Tests: deletion_test. */
@@ -19,7 +19,7 @@ extern const struct command_option DELETION_OPTIONS[];
  * and belongs to the link's task. */
 MUST_CHECK int deletion_preview_group(struct cli_link *link, struct slice chat, const char *name,
                                       bool dry_run, json_t **amount);
-/* Preview the erasure of a user. This reads all chats. Scripts skip it, because the erasure
+/* Preview the erasure of a user. This reads all chats. Scripts skip the count, because the erasure
  * prints its own count. */
 MUST_CHECK int deletion_preview_user(struct cli_link *link, struct slice user, const char *name,
                                      bool dry_run);

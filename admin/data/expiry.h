@@ -1,8 +1,8 @@
 /* admin/data/expiry.h -- shows how much history a new retention policy would delete immediately.
  *
- * If `dry_run` is set, these functions only print the amount. Otherwise they ask for confirmation
- * if anything would be deleted. Without a terminal, they skip only the question. They also set
- * *amount for the command's JSON, unless nothing is deleted. The link's task owns it.
+ * If `dry_run` is set, these functions only print the amount. Otherwise they call prompt_deletion
+ * if anything would be deleted. They also set *amount for the command's JSON, unless nothing is
+ * deleted. The link's task owns it.
  *
  * Thread: the functions block, running the event loop of `link`.
  * Errors: they return 0, or an exit code after printing an error. Tests: deletion_test. */

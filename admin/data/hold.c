@@ -18,6 +18,7 @@ struct lift_options {
 static const struct command_option LIFT_OPTIONS[] = {
     {"dry-run", NULL, "Print how much history would be deleted, and change nothing",
      OPTION_FLAG(lift_options, dry_run)},
+    {OPTION_YES},
     {0},
 };
 

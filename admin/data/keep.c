@@ -1,6 +1,7 @@
 /* admin/data/keep.c -- parley retention: show or set the retention policy of a stream. */
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
+#include "admin/cli/prompt.h"
 #include "admin/data/expiry.h"
 #include "log/base/bytes.h"
 
@@ -19,6 +20,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_FLAG(keep_options, as_all)},
     {"dry-run", NULL, "Print how much history the policy would delete, and change nothing",
      OPTION_FLAG(keep_options, dry_run)},
+    {OPTION_YES},
     {0},
 };
 

@@ -1,5 +1,6 @@
 /* admin/data/org_retention.c -- parley org retention: the default retention of chats. */
 #include "admin/cli/audit.h"
+#include "admin/cli/prompt.h"
 #include "admin/data/expiry.h"
 #include "admin/data/hot_rule.h"
 
@@ -18,6 +19,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_CUSTOM(org_retention_options, hot, hot_rule_parse)},
     {"dry-run", NULL, "Print how much history the policy would delete, and change nothing",
      OPTION_FLAG(org_retention_options, dry_run)},
+    {OPTION_YES},
     {0},
 };
 

@@ -65,16 +65,6 @@ static const struct command_option TOKEN_OPTIONS[] = {
     {0},
 };
 
-struct remove_options {
-    bool yes;
-};
-
-static const struct command_option REMOVE_OPTIONS[] = {
-    {"yes", NULL, "Do not ask for confirmation; required in scripts",
-     OPTION_FLAG(remove_options, yes)},
-    {0},
-};
-
 static int fail(const char *name, int err)
 {
     if (err == ERR_NOT_FOUND)
@@ -213,15 +203,12 @@ static int run_rotate(struct cli *cli)
 
 static int run_remove(struct cli *cli)
 {
-    bool yes = ((const struct remove_options *)cli->options)->yes;
     const char *name = cli->words[0];
     struct namespace namespace = {0};
     struct audit *audit;
-    if (!yes && !prompt_possible())
-        return cli_fail(EXIT_USAGE, "this deletes all streams of %s: pass --yes to confirm", name);
     int rv = connect_and_read(cli, &namespace);
     if (rv == 0 && namespace.quota == 0) rv = fail(name, ERR_NOT_FOUND);
-    if (rv == 0 && !yes) rv = prompt_deletion(cli->link, "This deletes all streams of %s.", name);
+    if (rv == 0) rv = prompt_deletion(cli->link, "This deletes all streams of %s.", name);
     if (rv == 0) rv = record_begin(cli, cli->link, "namespace.remove", subject(cli), "", &audit);
     if (rv != 0) return rv;
     int err = namespace_remove(cli->link->task, slice_str(name));
@@ -434,6 +421,6 @@ const struct command COMMAND_NAMESPACE_REMOVE = {
     .details = "The name cannot be used again. If the command is interrupted, run it again.",
     .example = "parley namespace remove shop --yes",
     .shared = CLI_CLUSTER,
-    COMMAND_OPTIONS(remove_options, REMOVE_OPTIONS),
+    .options = PROMPT_OPTIONS,
     .run = run_remove,
 };

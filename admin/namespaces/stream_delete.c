@@ -6,14 +6,12 @@
 
 struct stream_delete_options {
     const char *expect;
-    bool yes;
 };
 
 static const struct command_option OPTIONS[] = {
     {"expect", "POSITION", "Delete only if the stream ends at SEQ or SEQ@EPOCH",
      OPTION_NONEMPTY(stream_delete_options, expect)},
-    {"yes", NULL, "Do not ask for confirmation; required in scripts",
-     OPTION_FLAG(stream_delete_options, yes)},
+    {OPTION_YES},
     {0},
 };
 
@@ -26,13 +24,10 @@ static int run(struct cli *cli)
     struct stream_target target;
     struct audit *audit;
     seq_t last = 0;
-    if (!options->yes && !prompt_possible())
-        return cli_fail(EXIT_USAGE, "this deletes all records of %s: pass --yes to confirm", name);
     int rv = conditional ? stream_position_parse("--expect", options->expect, &expect) : 0;
     if (rv == 0) rv = stream_target_open(cli, cli_connect_to_change, &target);
     if (rv == 0) rv = stream_position_check(cli->link->task, &target, expect);
-    if (rv == 0 && !options->yes)
-        rv = prompt_deletion(cli->link, "This deletes all records of %s.", name);
+    if (rv == 0) rv = prompt_deletion(cli->link, "This deletes all records of %s.", name);
     if (rv == 0) rv = record_begin(cli, cli->link, "stream.delete", target.path.data, "", &audit);
     if (rv != 0) return rv;
     int err =

@@ -1,5 +1,6 @@
 /* admin/users/usergroup.c -- parley usergroup: manage user groups (chatd/db/user_groups.h). */
 #include "admin/cli/audit.h"
+#include "admin/cli/prompt.h"
 #include "admin/users/people.h"
 #include "chatd/db/user_groups.h"
 #include "chatd/proto/out.h"
@@ -224,6 +225,9 @@ static int run_delete(struct cli *cli)
     struct user_group group;
     int rv = cli_connect_to_change(cli);
     if (rv == 0) rv = read_existing(cli, &group);
+    if (rv == 0)
+        rv = prompt_deletion(cli->link, "This deletes a user group with %" PRIu64 " member%s.",
+                             PLURAL((uint64_t)group.users_count));
     return rv != 0 ? rv : commit(cli, &group, user_group_delete_txn(cli->link->task, &group), true);
 }
 
@@ -281,5 +285,6 @@ const struct command COMMAND_USERGROUP_DELETE = {
     .summary = "Delete a user group",
     .example = "parley usergroup delete oncall",
     .shared = CLI_CLUSTER,
+    .options = PROMPT_OPTIONS,
     .run = run_delete,
 };

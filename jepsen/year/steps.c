@@ -351,7 +351,7 @@ static void erase_user(const struct scene *scene)
     site_do(site, "parley user export zoe zoe-data; cat zoe-data/chat-*/events.jsonl");
     site_expect_output(site, "zoe says 3.");
     site_expect_no_output(site, "yan says");
-    site_do(site, "parley user erase zoe");
+    site_do(site, "parley user erase --yes zoe");
     erasure_check(site, ERASED_CHAT, "zoe says");
 }
 
@@ -367,7 +367,8 @@ static void retention_check(struct site *site)
 static void retention(const struct scene *scene)
 {
     struct site *site = scene->site;
-    site_do(site, "parley org retention --days 365; parley retention " SHORT_CHAT " --bytes 1000");
+    site_do(site,
+            "parley org retention --days 365; parley retention " SHORT_CHAT " --bytes 1000 --yes");
     until(site, "parley retention " SHORT_CHAT " | grep -v 'records 1 to'");
     retention_check(site);
 }
@@ -424,7 +425,7 @@ static void restore(const struct scene *scene)
     char list[LIST_BYTES], nodes[LIST_BYTES + 8];
     fronts_stop(site);
     backup(scene);
-    site_do(site, "parley user erase wim");
+    site_do(site, "parley user erase --yes wim");
     with_backups(scene, "backup revocations", "");
     for (unsigned machine = 1; machine <= 3; machine++) {
         site_stop(site, machine, LOGD, SIGKILL);

@@ -14,7 +14,7 @@ export const remove = (user, c, re) => send(user, c, { k: 'del', re, b: undefine
 
 export async function expireAll(cluster, c) {
     await cluster.parley('chat', 'post', c, 'A limit in bytes keeps the last event.');
-    await cluster.parley('retention', c, '--bytes', 1);
+    await cluster.parley('retention', c, '--yes', '--bytes', 1);
 }
 
 const JULY_15_IN_BERLIN = Date.parse('2020-07-15T00:30+02:00');
@@ -207,7 +207,7 @@ export const BOTH_ENGINES = {
         assert.deepEqual(await found(ann, 'regretted'), []);
         await expireAll(cluster, short);
         await ann.ask('chat.delete', { c: doomed });
-        await cluster.parley('user', 'erase', 'cleo');
+        await cluster.parley('user', 'erase', '--yes', 'cleo');
         await finds(ann, 'note', ['note kept', 'note corrected']);
         assert.deepEqual(await found(ann, gone.join(' OR ')), []);
         for (const word of traces) await site.forgets(word);

@@ -30,7 +30,7 @@ async function eraseAndPurge(site) {
     await cluster.stopFront(1);
     await site.startFront(1, ['opensearch']);
     await finds(ann, SECRET, [SECRET]);
-    await cluster.parley('user', 'erase', 'ben');
+    await cluster.parley('user', 'erase', '--yes', 'ben');
     await site.forgets(SECRET);
     await until('the leases are current', () => leasesAreCurrent(site), {
         timeoutMs: 120000,

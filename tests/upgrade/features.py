@@ -56,6 +56,10 @@ class Feature(GroupDmCase):
         """A later release may add fields."""
         self.assertEqual(pick(actual, *expected), expected, actual)
 
+    def delete(self, *words):
+        """Run a command that deletes, while recording."""
+        return self.site.parley(*words, *["--yes"] * (self.site.release > (0, 5)))
+
     def json(self, *words):
         return self.site.parley(*words, "--json").ok().json
 
@@ -199,7 +203,7 @@ class Import(Feature):
         ivan.send(chat, k="del", re=doomed)
         self.named("iris").send(chat, k="react", re=1, b={"e": "😄", "on": False})
         self.named("ines").do("chat.leave", c=chat)
-        self.site.parley("user", "erase", "igor@slack.example").ok()
+        self.delete("user", "erase", "igor@slack.example").ok()
 
     def check(self):
         def added(later):
@@ -306,13 +310,13 @@ class GroupDirectMessages(Feature):
 
         ordinary = ann.ask("chat.new", key="ordinary", title="Ordinary", users=[ben.id])["c"]
         for chat in expired, ordinary:
-            self.site.parley("retention", chat, "--bytes", 1).ok()
+            self.delete("retention", chat, "--bytes", 1).ok()
             ben.send(chat, "latest")
             until(lambda: ann.ask("chat.get", c=chat)["first"] > 1, "the first event expires")
         self.assert_refused(ann, expired, "chat.set", {"settings": PUBLIC})
         ann.do("chat.set", c=ordinary, settings=PUBLIC)
 
-        self.site.parley("chat", "delete", self.saved["deleted"]).ok()
+        self.delete("chat", "delete", self.saved["deleted"]).ok()
         for chat in self.saved["deleted"], named, direct(ann, ben):
             copy = self.json("chat", "restore", *self.site.backup, chat, "--salvage")["c"]
             self.assertEqual((set(roles(ann, copy).values()), texts(ann, copy)[0]), ({"member"}, "secret"))
@@ -401,7 +405,7 @@ class LegalHold(Feature):
         self.assert_has(self.json("hold", "list")[0], c=chat, deleted=1)
         self.assertNotIn("the evidence", str(self.site.user("hugo").events(chat)))
         self.assertIn("the evidence", self.exported("held"))
-        self.site.parley("chat", "delete", chat).want("the chat is held", 1, "legal hold")
+        self.site.parley("chat", "delete", chat, "--yes").want("the chat is held", 1, "legal hold")
         for verb in "lift", "add":
             self.site.parley("hold", verb, chat).ok()
         self.assertNotIn("the evidence", self.exported("lifted"))

@@ -54,7 +54,7 @@ class Archive:
     def check_trusted_time(self):
         """Before level 10, nodes saved no time. They must trust their clocks, or nothing would ever expire."""
         if self.level < 10:
-            self.parley("retention", DIRECT, "--days", 30).ok()
+            self.parley("retention", DIRECT, "--days", 30, "--yes").ok()
             alice = self.site.user("alice")
             until(lambda: alice.ask("chat.get", c=DIRECT)["first"] > 1, "the old messages expire")
 

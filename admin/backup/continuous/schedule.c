@@ -170,7 +170,7 @@ void schedule_poll(struct schedule *schedule, const struct cli *cli,
     /* `forget` would skip the folder that a backup is writing to. */
     if (schedule->must_forget && jobs[JOB_BACKUP].pid == 0 &&
         may_start(&round, JOB_FORGET, scheduled_every_ms(round.task, SCHEDULED_VERIFY)))
-        start(&round, JOB_FORGET, &(struct spawn_request){.words = {"forget"}});
+        start(&round, JOB_FORGET, &(struct spawn_request){.words = {"forget", "--yes"}});
 }
 
 bool schedule_is_busy(const struct schedule *schedule)

@@ -27,7 +27,8 @@ class Objects(WithBuckets):
         return self.parley("backup", "verify", "backups", *KEY, *more)
 
     def forget(self, folder="backups"):
-        return self.parley("backup", "forget", folder, *KEY, "--keep-last", 1, "--json").ok().json["objects_deleted"]
+        result = self.parley("backup", "forget", "--yes", folder, *KEY, "--keep-last", 1, "--json")
+        return result.ok().json["objects_deleted"]
 
     def test_a_sweep_spares_what_the_oldest_backup_needs(self) -> None:
         sweep = "cold", "sweep", "--cold-bucket-login", "login", "--after"
@@ -57,8 +58,9 @@ class Objects(WithBuckets):
         ana.send(chat, "by Ana", media=[{"id": removed}, {"id": kept}])
         self.back_up().ok()
         cli("backup", "without-objects").ok()
-        cli("chat", "delete", chat).ok()
-        self.assertEqual(cli("user", "erase", "u/alice", "--json").json["files"], 1)  # It collects garbage at once.
+        cli("chat", "delete", "--yes", chat).ok()
+        # It collects garbage at once.
+        self.assertEqual(cli("user", "erase", "--yes", "u/alice", "--json").json["files"], 1)
         self.parley("chat", "restore", "without-objects", chat, "--cold-bucket-login", "login").want(
             "a file is gone", 1, "0 events of cold history and 1 file")
         self.cold.objects.clear()
@@ -79,7 +81,7 @@ class Objects(WithBuckets):
         for seq in deleted, self.alice.send(CHAT, "later", media=[{"id": draft}]):
             self.alice.send(CHAT, k="del", re=seq)
         ana.send(chat, k="del", re=messages[0]["s"])
-        cli("user", "erase", "bob").ok()
+        cli("user", "erase", "--yes", "bob").ok()
         cli("backup", "revocations", *place, "--monthly").ok()
 
         self.stop()
@@ -163,7 +165,7 @@ class Objects(WithBuckets):
         month = self.back_up("--json").ok().json["folder"]
         shutil.copytree(month, "backups/2001-01.keep")
         Path("backups/2001-02.tar").touch()
-        cli("user", "erase", "bob").ok()
+        cli("user", "erase", "--yes", "bob").ok()
         self.assertEqual(self.counts("--quick"), (1, 0))
         cli("backup", month, *KEY).ok()  # One backup without --objects does not free them all.
         self.assertEqual([self.forget(), self.forget(month + "/")], [0, 0])

@@ -62,7 +62,7 @@ class Folder(Machine, MonthlyCase):
         self.alice.ask("chat.set", c=chat, title="Party")
         self.alice.send(chat, "third")
         wait_until_stored()
-        self.parley("chat", "delete", chat).ok()
+        self.parley("chat", "delete", "--yes", chat).ok()
         self.store("after the deletion")
         cli("backup").ok()
         result = self.parley("chat", "restore", "Party", "--json").ok().json
@@ -145,11 +145,11 @@ class Folder(Machine, MonthlyCase):
             self.store(text)
         until(lambda: not segments(1))
         self.assertTrue(segments(2))
-        self.parley("backup", "forget").want("the rule", 0, "deleted 2")
+        self.parley("backup", "forget", "--yes").want("the rule", 0, "deleted 2")
         self.assertEqual(segments(), segments(3))
         with paused(self.writer.pid):
             cli("backup").ok()
-            cli("backup", "forget").ok()
+            cli("backup", "forget", "--yes").ok()
             self.assertTrue(list(Path("backups").glob("*/continuous")), "the writer's subfolder stays")
         self.restore()
         self.assertEqual(self.texts(CHAT), ["backed up", "one", "two", "three"])
@@ -176,7 +176,7 @@ class Bucket(InBucket):
         self.alice.send(CHAT, "a file", media=[{"id": file}])
         wait_until_stored()
         self.writer.kill()
-        self.assertEqual(self.parley("backup", "forget", "--json").ok().json["objects_deleted"], 0)
+        self.assertEqual(self.parley("backup", "forget", "--yes", "--json").ok().json["objects_deleted"], 0)
         self.new_buckets()
         result = self.restore("--objects", ".", "--json").json
         self.assertEqual((result["objects_restored"], result["objects_lost"]), (2, 0))

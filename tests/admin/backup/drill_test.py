@@ -99,7 +99,7 @@ class Drill(DrillCase):
         self.assertNotIn(at(1002), str(request("/")[1]), "browsers are not sent to other front-ends")
         self.assertIn("code", alice.ask("file.put", id=alice.ask("file.new", c=CHAT, size=1, name="new")["id"]))
         self.assertEqual(alice.download(CHAT, alice.upload(CHAT, "new", b"new")), b"new")
-        self.assertEqual(cli("user", "erase", "u/bob", "--json", *DRILL).ok().json["files"], 1)
+        self.assertEqual(cli("user", "erase", "--yes", "u/bob", "--json", *DRILL).ok().json["files"], 1)
         self.import_old("second", *DRILL)
 
         cli("dev", "--stop", *DRILL).ok()
@@ -109,7 +109,7 @@ class Drill(DrillCase):
         self.assertIn("retry", json.loads(response[2]), "the command's server is unreachable")
         remind_until(alice, lambda: sent or "push notification delivery failed" in Path("dev/chatd-1.log").read_text())
         for words in (["backup", *place], ["backup", "revocations", *place], ["backup", "new"],
-                      ["backup", "forget", *place, "--keep-daily", "1"], ["cold", "sweep", "--after", "60d"]):
+                      ["backup", "forget", "--yes", *place, "--keep-daily", "1"], ["cold", "sweep", "--after", "60d"]):
             self.parley(*words, *DRILL).want(words[0], 1, "not allowed in a restore drill")
         cli("doctor", *DRILL)
         self.assertEqual((sent, {one.method for one in stored}, os.path.exists("new")), ([], {"GET"}, False))

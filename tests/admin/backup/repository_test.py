@@ -39,12 +39,12 @@ class Repository(MonthlyCase):
         for words in ["backups"], ["settings", "backups", "out"], [], ["revocations", "backups"], ["verify"]:
             self.parley("backup", *words).ok()
         self.assertTrue(Path("out/logd.ini").exists() and list(Path("backups").glob("*/00000001.objects")))
-        self.parley("backup", "forget").want("the saved rule", 0, "deleted 1")
+        self.parley("backup", "forget", "--yes").want("the saved rule", 0, "deleted 1")
         self.assertEqual(len(self.parley("backup", "list").ok().stdout.splitlines()), 1)
         for words in ["--no-objects"], ["backups"]:
             self.parley("backup", "init", *words).want("declined", 0, "objects: left out", "--keep-last 1")
 
-        for words in *WRITERS, ["backup", "forget"], ["backup", "init", "--take-over"]:
+        for words in *WRITERS, ["backup", "forget", "--yes"], ["backup", "init", "--take-over"]:
             self.parley(*words, "--key", self.cluster.secret).want("another key", 1, "--key does not match")
         overwrite(max(Path("backups/repository").iterdir()), 70, b"rust")
         self.refused("is damaged")
@@ -164,10 +164,10 @@ class Repository(MonthlyCase):
                      "PARLEY_BACKUP_EVERY=1h", "PARLEY_BACKUP_QUICK=nope"):
             ENV.write_text(valid + line)
             self.parley("backup").want(line, 1, "backup.env:5", "was saved")
-            self.parley("backup", "forget", folder, "--keep-last", 1).want(line, 1, "backup.env:5")
+            self.parley("backup", "forget", "--yes", folder, "--keep-last", 1).want(line, 1, "backup.env:5")
         ENV.write_text(valid)
-        self.parley("backup", "forget").want("two months", 0, "kept 6")
-        self.parley("backup", "forget", "--keep-monthly", 12).want("the oldest stays", 0, "kept 2")
+        self.parley("backup", "forget", "--yes").want("two months", 0, "kept 6")
+        self.parley("backup", "forget", "--yes", "--keep-monthly", 12).want("the oldest stays", 0, "kept 2")
         self.parley("backup", "forget", "etc", "--keep-last", 1).want("a wrong folder", 1, "no complete backup")
         overwrite(min(Path("backups").glob("*/*.rows")), 200, b"rust")
         with mock.patch.dict(os.environ, PARLEY_BACKUP_QUICK="1"):
@@ -194,23 +194,25 @@ class Repository(MonthlyCase):
         text = "Qz7Xw2Vk9Jp4"
         ENV.write_text("PARLEY_BACKUP_DIR=backups\nPARLEY_BACKUP_KEEP='--keep-daily 3\n  --keep-last 1'\n")
         self.alice.send(CHAT, text)
-        for words in ["backup"], ["backup", "plain"], ["user", "erase", "u/alice"], ["backup"], ["backup", "plain"]:
+        backups = ["backup"], ["backup", "plain"]
+        for words in *backups, ["user", "erase", "--yes", "u/alice"], *backups:
             cli(*words).ok()
-        self.parley("backup", "forget", "plain", "--keep-last", 1).want("no date", 0, "--full")
+        self.parley("backup", "forget", "--yes", "plain", "--keep-last", 1).want("no date", 0, "--full")
         self.assertTrue(has_text("plain") and has_text("backups"))
         self.parley("backup", "plain", "--full").ok()
-        cli("backup", "forget", "plain", "--keep-last", 1).ok()
+        cli("backup", "forget", "--yes", "plain", "--keep-last", 1).ok()
         self.assertFalse(has_text("plain"))
 
-        due_ms = self.parley("backup", "forget", "--json").ok().json["erased_by_ms"]
-        once = self.parley("backup", "forget", "--keep-monthly", 99, "--json").ok().json
+        due_ms = self.parley("backup", "forget", "--yes", "--json").ok().json["erased_by_ms"]
+        once = self.parley("backup", "forget", "--yes", "--keep-monthly", 99, "--json").ok().json
         self.assertEqual(once["erased_by_ms"], due_ms, "the date follows the saved rules")
         self.cluster.user("bob").send("d/bob/bob", "hello")
-        self.parley("user", "erase", "u/bob").want("the date", 0, time.strftime("%F", time.gmtime(due_ms / 1000)))
+        date = time.strftime("%F", time.gmtime(due_ms / 1000))
+        self.parley("user", "erase", "--yes", "u/bob").want("the date", 0, date)
         self.assertEqual({one["erased_by_ms"] for one in self.parley("status", "--json").json["backups"]},
                          {due_ms, None})
         late = clock_at(f"{int(due_ms / 1000 + DAY - time.time()):+}")
-        cli("backup", "forget", env=late).want("backups have paused", 0, "overdue")
+        cli("backup", "forget", "--yes", env=late).want("backups have paused", 0, "overdue")
         for days in 5.5, 4.5, 3.5, 2.5:  # From the last day of this month.
             self.assertTrue(has_text("backups"))
             now = due_ms / 1000 - days * DAY
@@ -228,7 +230,7 @@ class Repository(MonthlyCase):
             return next((documents[name] for name in documents if name in request.query), None)
 
         def forecast() -> Any:
-            return self.parley("backup", "forget", "--keep-last", 1, "--json").ok().json
+            return self.parley("backup", "forget", "--yes", "--keep-last", 1, "--json").ok().json
 
         store.intercept = intercept
         Path("login").write_text("parley:word\n")

@@ -120,7 +120,7 @@ async function revoke() {
     await anna.ask('timer.cancel', { id: 'canceled' });
     await remove(said['a secret']);
     await anna.ask('chat.kick', { c: group, users: ['bob', 'emil'] });
-    await cluster.parley('user', 'erase', yara.id);
+    await cluster.parley('user', 'erase', '--yes', yara.id);
     await anna.ask('chat.owner', { c: handedOver, user: 'emil' });
     await cluster.parley('backup', kept);
 
@@ -145,7 +145,7 @@ async function revoke() {
     await cluster.parley('user', 'role', zoe.id, 'member');
     await cluster.parley('user', 'deactivate', 'dora');
     assert.ok(await join('walter', invitation));
-    await cluster.parley('retention', short, '--bytes', '2000');
+    await cluster.parley('retention', short, '--yes', '--bytes', '2000');
     await until('a trim', async () => (await texts(short)).length === 1);
     await cluster.parley('backup', 'revocations', kept);
 }

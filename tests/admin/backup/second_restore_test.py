@@ -97,11 +97,11 @@ class SecondRestore(MonthlyCase):
     def test_a_first_restore_without_revocations_undoes_nothing_in_a_newer_backup(self):
         alice, bob = self.alice, self.cluster.user("bob")
         group = alice.ask("chat.new", key="g", title="G", users=["banned"])["c"]
-        cli("retention", group, "--days", 7).ok()
+        cli("retention", group, "--yes", "--days", 7).ok()
         cli("backup", "early").ok()
         alice.do("chat.add", c=group, users=["bob"])
         alice.send(group, "for Bob")
-        cli("retention", group, "--days", 700).ok()
+        cli("retention", group, "--yes", "--days", 700).ok()
         cli("org", "second-factor", "admins").ok()
         cli("backup", "late").ok()
 

@@ -44,12 +44,12 @@ class Series(MonthlyCase):
     def test_an_older_month_is_restored_with_the_changes_of_a_later_one(self):
         self.alice.send(CHAT, "kept")
         deleted = self.alice.send(CHAT, "deleted")
-        cli("retention", CHAT, "--days", 7).ok()
+        cli("retention", CHAT, "--yes", "--days", 7).ok()
         self.back_up()
         Path("backups", *folders()).rename("backups/2001-01")
         os.mkdir("backups/2001-02")
         self.alice.send(CHAT, k="del", re=deleted)
-        cli("retention", CHAT, "--default").ok()
+        cli("retention", CHAT, "--yes", "--default").ok()
         self.parley("backup", "revocations", "backups", "--monthly").ok()
         self.restore("backups").want("the newest backup", 0, "2001-01")
         self.assertEqual(self.texts(CHAT), ["kept"])
@@ -83,7 +83,7 @@ class Series(MonthlyCase):
         self.back_up()
         self.restore("backups")
         self.back_up()
-        self.parley("backup", "forget", "backups", "--keep-monthly", 2).ok()
+        self.parley("backup", "forget", "--yes", "backups", "--keep-monthly", 2).ok()
         self.restore("backups", "--until", "30d").want("the old month", 0, "2001-01")
         self.assertEqual(self.texts(CHAT), [])
 
@@ -93,7 +93,7 @@ class Series(MonthlyCase):
         self.stop()
         self.start(wrong)
         cli("backup", "backups", "--monthly", env=wrong).ok()
-        cli("backup", "forget", "backups", "--keep-months", 1, env=wrong).ok()
+        cli("backup", "forget", "--yes", "backups", "--keep-months", 1, env=wrong).ok()
         self.assertEqual((folders(), self.numbers()), (months, [1, 2]))
 
     def test_a_backup_under_a_clock_that_is_behind_is_the_one_that_restores(self):
@@ -112,10 +112,11 @@ class Series(MonthlyCase):
             self.alice.send(CHAT, str(len(times)))
             clock = clock_at(f"{noon + days * 86400:+}")
             times.append(cli("backup", "backups", "--json", env=clock).ok().json["time_ms"])
-        self.parley("backup", "forget", "backups").want("no rule", 2, "--keep-daily")
+        self.parley("backup", "forget", "--yes", "backups").want("no rule", 2, "--keep-daily")
         self.parley("backup", "forget", "backups", "--keep-daily", 3, "--dry-run").want("a dry run", 0, "delete 2")
+        self.parley("backup", "forget", "backups", "--keep-daily", 3).want("a script", 2, "pass --yes")
         self.assertEqual(self.numbers(), [1, 2, 3, 4, 5])
-        self.parley("backup", "forget", "backups", "--keep-daily", 3).ok()
+        self.parley("backup", "forget", "--yes", "backups", "--keep-daily", 3).ok()
         self.assertEqual(self.numbers(), [3, 4, 5])
         self.restore("backups", "--until", time.strftime("%F %T", time.gmtime(times[2] // 1000 + 1)))
         self.assertEqual(self.texts(CHAT), ["0", "1", "2"])
@@ -125,13 +126,13 @@ class Series(MonthlyCase):
         self.back_up()
         with Path("backups", *folders(), "LOCK").open() as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
-            result = self.parley("backup", "forget", "backups", "--keep-last", 1, "--json").ok().json
+            result = self.parley("backup", "forget", "--yes", "backups", "--keep-last", 1, "--json").ok().json
         self.assertEqual((result["deleted"], result["kept"], self.numbers()), (0, 2, [1, 2]))
 
     def test_a_backup_from_a_wrong_year_takes_no_other_ones_place(self):
         for offset in "-2d", "-1d", "+400d", "+0d":
             cli("backup", "backups", env=clock_at(offset)).ok()
-        self.parley("backup", "forget", "backups", "--keep-daily", 3).ok()
+        self.parley("backup", "forget", "--yes", "backups", "--keep-daily", 3).ok()
         self.assertEqual(self.numbers(), [1, 2, 3, 4])
 
     def test_a_restored_cluster_leaves_a_month_under_another_key_alone(self):
@@ -148,7 +149,7 @@ class Series(MonthlyCase):
             self.alice.send(CHAT, text)
             self.back_up()
         next(Path("backups").glob("*/00000002-*.rows")).unlink()
-        self.parley("backup", "forget", "backups", "--keep-last", 1).want("forget", 1, "nothing was deleted")
+        self.parley("backup", "forget", "--yes", "backups", "--keep-last", 1).want("forget", 1, "nothing was deleted")
         self.assertEqual(self.numbers(), [1, 2])
 
     def test_the_next_quick_backup_repairs_what_the_verification_found(self):
@@ -170,7 +171,7 @@ class Series(MonthlyCase):
             self.alice.send(CHAT, str(number))
             sizes.append(cli("backup", "backups", "--quick", "--json").ok().json["bytes"])
         self.assertLess(max(sizes[1:]), sizes[0] / 4)
-        self.parley("backup", "forget", "backups", "--keep-last", 1).ok()
+        self.parley("backup", "forget", "--yes", "backups", "--keep-last", 1).ok()
         self.assertLess(len(list(Path("backups").glob("*.rows"))), 20)
         self.restore("backups")
         self.assertEqual(self.texts(CHAT), [str(number) for number in range(132)])
@@ -196,7 +197,7 @@ class Series(MonthlyCase):
         self.assertEqual(self.parley(*extract).want("an edited file", 0, "kept out/logd.ini").out.count("differs"), 1)
         self.assertEqual(Path("out/logd.ini").read_text(), "edited")
         for last, left in (2, sorted(copies)), (1, [max(copies)]):  # Backup 2 uses the copy of backup 1.
-            self.parley("backup", "forget", "backups", "--keep-last", last, "--key", "key").ok()
+            self.parley("backup", "forget", "--yes", "backups", "--keep-last", last, "--key", "key").ok()
             self.assertEqual(sorted(Path("backups").glob("*/*.settings")), left)
         overwrite(max(copies), 60, b"rust")
         self.parley("backup", "verify", "backups", "--key", "key").want("damaged settings", 1, ".settings", "again")

@@ -133,15 +133,15 @@ class ChatRestore(MonthlyCase):
         bob.send(chat, "by Bob")
         self.back_up()
         bob.send(chat, k="del", re=root)
-        self.parley("chat", "delete", chat).ok()
-        cli("user", "erase", "u/cy").ok()
+        self.parley("chat", "delete", "--yes", chat).ok()
+        cli("user", "erase", "--yes", "u/cy").ok()
         result = self.restored(chat)
         copy = result["c"]
         self.assertEqual((result["deleted_messages"], result["unchecked_events"]), (3, 0))
         self.assertEqual(texts(alice, copy), [None, "a reply", "by Bob"])
         self.assertEqual({event["k"] for event in alice.events(copy)}, {"msg"})
         self.assertEqual((set(self.roles(copy)), alice.download(copy, file)), ({"alice", "bob"}, 404))
-        cli("user", "erase", "u/bob").ok()
+        cli("user", "erase", "--yes", "u/bob").ok()
         until(lambda: texts(alice, copy) == [None, "a reply", None])
 
     def test_a_deletion_that_a_cluster_restore_has_reapplied_needs_salvage(self):
@@ -188,7 +188,7 @@ class ChatRestore(MonthlyCase):
         chat, said = self.import_old(5)
         recent = self.bob.send(chat, "deleted later")
         self.back_up()
-        self.expire(chat, 5, "org", "retention", "--days", 3)
+        self.expire(chat, 5, "org", "retention", "--yes", "--days", 3)
         self.back_up()
         self.bob.send(chat, k="del", re=recent)
         self.cy.do("chat.join", c=chat)
@@ -200,7 +200,7 @@ class ChatRestore(MonthlyCase):
         self.assertNotIn("cy", self.roles(copy))
         self.assertEqual(cli("org", "retention", "--days", 2, "--dry-run", "--json").json["records"], 0)
         self.assertEqual(self.restored(chat, "--until", "2100-01-01", "--dry-run")["expired_events"], 5)
-        self.expire(copy, 5, "retention", copy, "--days", 3)
+        self.expire(copy, 5, "retention", copy, "--yes", "--days", 3)
 
     def test_a_direct_chat_becomes_read_only_and_an_expired_deletion_holds(self):
         chat = "d/alice/bob"
@@ -211,7 +211,7 @@ class ChatRestore(MonthlyCase):
         cli("backup", "revocations", "backups", "--monthly").ok()
         for _ in range(3):
             self.bob.send(chat, "x" * 1000)
-        self.expire(chat, deletion, "retention", chat, "--bytes", 500)
+        self.expire(chat, deletion, "retention", chat, "--yes", "--bytes", 500)
         self.back_up("--monthly", "--new-folder")
         self.run_restore(chat).want("the revocations may have missed one", 1, "could come back", "--salvage")
         result = self.restored(chat, "--title", "Ours", "--salvage")
@@ -219,8 +219,8 @@ class ChatRestore(MonthlyCase):
         copy = self.bob.chats()["Ours"]["c"]
         self.assertEqual(texts(self.alice, copy), ["kept"])
         self.assertEqual(self.bob.ask("send", c=copy, key="k", k="msg", b={"text": "hi"})["t"], "DENIED")
-        cli("retention", copy, "--default").ok()
-        cli("chat", "delete", copy).ok()
+        cli("retention", copy, "--default", "--yes").ok()
+        cli("chat", "delete", "--yes", copy).ok()
         shutil.rmtree(max(Path("backups").glob("2*")) / "revocations")
         refusal = self.parley("chat", "restore", result["folder"], chat)
         refusal.want("unknown deletions", 1, "deleted messages could come back")
@@ -235,7 +235,7 @@ class ChatRestore(MonthlyCase):
         cli("backup", "later").ok()
         self.alice.do("chat.delete", c=self.chat)
         # An erasure collects the garbage at once.
-        self.assertEqual(cli("user", "erase", "u/bob", "--json").json["files"], 1)
+        self.assertEqual(cli("user", "erase", "--yes", "u/bob", "--json").json["files"], 1)
         self.assertEqual(self.parley("chat", "restore", "later", "Party", "--dry-run", "--json").json["files"], 1)
         copy = self.restored("Party")["c"]
         self.assertEqual(self.alice.download(copy, file), content)
@@ -243,7 +243,7 @@ class ChatRestore(MonthlyCase):
     def test_neither_an_interruption_nor_a_node_restart_leaves_duplicates(self):
         chat, said = self.import_old(10000)
         self.back_up()
-        cli("chat", "delete", chat).ok()
+        cli("chat", "delete", "--yes", chat).ok()
 
         def start(build):
             copy = cli("chat", "restore", "backups", chat, "--dry-run", "--json").ok().json["c"]

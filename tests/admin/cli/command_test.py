@@ -219,7 +219,7 @@ class WithAChat(unittest.TestCase):
                     ["user", "logout", new], ["sso", "move", "https://old.example", "https://id.example"],
                     ["sso", "link", new, "https://id.example", new], ["sso", "unlink", new],
                     ["user", "mute", new, "--hours", 1], ["user", "deactivate", new],
-                    ["user", "activate", new], ["user", "erase", new],
+                    ["user", "activate", new], ["user", "erase", new, "--yes"],
                     ["bot", "add", f"{new}bot"], ["bot", "token", f"{new}bot"],
                     ["bot", "remove", f"{new}bot"], ["webhook", "add", f"{new}hook", *hook],
                     ["command", "add", new, "--to", "https://bot.example", *hook],
@@ -229,7 +229,7 @@ class WithAChat(unittest.TestCase):
                     ["org", "visibility", "all"], ["org", "notifications", "text"], ["org", "retention", "--forever"],
                     ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"],
                     ["chat", "owner", chat, "alice"], ["chat", "archive", chat], ["chat", "unarchive", chat],
-                    ["chat", "delete", doomed], ["chat", "restore", f"{new}-backup", doomed],
+                    ["chat", "delete", doomed, "--yes"], ["chat", "restore", f"{new}-backup", doomed],
                     ["backup", "restore-objects", f"{new}-backup", "--objects", "no-buckets"],
                     ["search", "rebuild", "--no-wait"], ["cluster", "regions", "--round-trip", 0]]
         stream = f"{new}-streams/s"
@@ -240,7 +240,7 @@ class WithAChat(unittest.TestCase):
         changing += [["namespace", "add-token", f"{new}-keys"], ["namespace", "revoke", f"{new}-keys", token]]
         team = f"team-{new}"
         changing += [["usergroup", "create", team], ["usergroup", "add", team, "alice"],
-                     ["usergroup", "remove", team, "alice"], ["usergroup", "delete", team]]
+                     ["usergroup", "remove", team, "alice"], ["usergroup", "delete", team, "--yes"]]
         afterward = [["stream", "list", stream], ["stream", "info", stream], ["stream", "read", stream],
                      ["stream", "tail", stream, "--limit", 1], ["usergroup", "list"]]
         return [(words, words in changing) for words in looking + changing + afterward]

@@ -30,7 +30,7 @@ class RoundTrip(unittest.TestCase):
 
         parley("backup", backup)
         ana.send(chat, "too late")
-        parley("user", "erase", "bob")
+        parley("user", "erase", "--yes", "bob")
         parley("backup", "revocations", backup)
         self.assertEqual(exported_texts(WORK / "erased"), ["from ana", "a file", "too late"])
 

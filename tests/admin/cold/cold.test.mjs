@@ -256,7 +256,7 @@ describe('cold history', { skip: !Bucket.there && 'MinIO is not installed' }, ()
     });
 
     test('retention removes cold messages', async () => {
-        await cluster.parley('retention', team, '--bytes', '6500');
+        await cluster.parley('retention', team, '--yes', '--bytes', '6500');
         const oldest = async () => (await bob.ask('hist', { c: team, limit: 1 })).ev[0];
         await until('the oldest are gone', async () => (await oldest()).s > 70);
         const { s, b } = await oldest();

@@ -193,7 +193,7 @@ class OneChat(Scenario):
         for folder in "hot", "cold":
             helper("backup", WORK / folder)
         self.delete(2)
-        parley("chat", "delete", self.red)
+        parley("chat", "delete", "--yes", self.red)
         for folder, options in ("hot", []), ("cold", CREDENTIALS):
             result = json.loads(parley("chat", "restore", WORK / folder, self.red, *options, "--json"))
             self.chats["copy"] = result["c"]
@@ -285,7 +285,7 @@ class Erasure(Scenario):
         for name in first:
             self.assertNotIn(self.said["red"][10].encode(), s3("GET", f"{FOLDER}/{name}"))
         kept, bobs, deleted = self.said["red"][12], self.said["blue"][101], self.delete(10)
-        self.assertIn(f"{self.MESSAGES} messages", parley("user", "erase", "bob"))
+        self.assertIn(f"{self.MESSAGES} messages", parley("user", "erase", "--yes", "bob"))
         for said in self.said.values():
             said[1::2] = [None] * (self.MESSAGES // 2)
         self.assert_history()
@@ -358,13 +358,13 @@ class Losses(Scenario):
             self.assertEqual(seqs, list(range(first, seqs[-1] + 1)))
         until(lambda: self.causes() == {"lost"} and metric(201, "parley_logd_cold_lost") > 0)
         self.assertIn("missing or damaged", parley("status", code=10))
-        self.assertIn("except from", parley("user", "erase", self.bob.id, code=1))
+        self.assertIn("except from", parley("user", "erase", "--yes", self.bob.id, code=1))
         self.assertIn("the recall is stuck", parley("cold", "recall", code=1))
 
         for name, whole in saved.items():
             s3("PUT", f"{FOLDER}/{name}", whole)
         self.verify()
-        parley("user", "erase", self.bob.id)
+        parley("user", "erase", "--yes", self.bob.id)
         for said in self.said.values():
             said[1:self.MESSAGES:2] = [None] * (self.MESSAGES // 2)
         self.assert_history()
@@ -519,7 +519,7 @@ class Sweeps(Scenario):
         self.assert_history()
 
         # Retention frees objects too.
-        parley("org", "retention", "--days", 1)
+        parley("org", "retention", "--yes", "--days", 1)
         until(lambda: poll("cold", "status")["records"] == 0)
         until(lambda: self.sweep("--force")[:2] == [0, 0])
         self.assertEqual(objects(), others)

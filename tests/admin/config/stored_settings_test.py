@@ -308,7 +308,7 @@ class Settings(ClusterCase):
         self.two.check().ok()
 
         self.one.parley("backup").ok()
-        self.one.parley("backup", "forget", "saved", "--keep-last", 1).want("as in 0.4", 0, "keeping")
+        self.one.parley("backup", "forget", "saved", "--keep-last", 1, "--yes").want("as in 0.4", 0, "keeping")
         self.assertEqual(len(self.one.parley("backup", "list", "--json").ok().json), 2)
         for words in ["saved/plain"], ["saved", "--monthly", "--new-folder"]:
             folder = self.one.parley("backup", *words, "--json").ok().json["folder"]

@@ -1,4 +1,4 @@
-"""A person at a terminal sees what a command is about to delete, and can back out. Scripts are not asked."""
+"""A person at a terminal sees what a command is about to delete, and can back out. A script needs --yes."""
 import json
 import os
 import pty
@@ -76,20 +76,36 @@ class Deletion(unittest.TestCase):
         self.assertEqual(announced, last - 4)
         self.assertEqual(at_terminal("n", *words)[0], 2)
         self.assertNotIn("keep_bytes", answer("retention", chat))
-        parley(*words)
+        parley(*words, "--yes")
         self.assertLessEqual(until(lambda: first_record(chat) - 1), announced)
 
-    def test_a_script_is_told_the_amount_and_not_asked(self):
+    def test_a_script_is_told_the_amount_and_deletes_only_with_yes(self):
         self.import_channels("piped", "parsed")
-        for chat in "piped", "parsed":
+        for chat, form in ("piped", ()), ("parsed", ("--json",)):
             for words, unit in (("retention", chat, "--days", 90), "record"), (("chat", "delete", chat), "message"):
                 count = answer(*words, "--dry-run")[unit + "s"]
-                if chat == "parsed":
-                    self.assertEqual(answer(*words)["deleting"][unit + "s"], count)
+                run(*command(*words, *form)).want("no confirmation", 2, f" {count} {unit}", "pass --yes")
+                self.assertEqual(answer(*words, "--dry-run")[unit + "s"], count)
+                if form:
+                    self.assertEqual(answer(*words, "--yes")["deleting"][unit + "s"], count)
                 else:
-                    self.assertNotIn(QUESTION, run(*command(*words)).want("the amount", 0, f" {count} {unit}").out)
+                    run(*command(*words, "--yes")).want("the amount", 0, f" {count} {unit}")
                 if unit == "record":
                     until(lambda: first_record(chat) > count)
+
+    def test_every_command_that_deletes_refuses_in_a_script(self):
+        self.import_channels("kept", "case")
+        helper("hold", "add", "case")
+        helper("usergroup", "create", "crew")
+        helper("namespace", "create", "shop")
+        for words in ("org retention --days 3", "hold lift case", "user erase kept@example.org",
+                      "usergroup delete crew", "stream delete shop/orders", "namespace remove shop"):
+            run(*command(*words.split())).want(words, 2, "pass --yes")
+        self.assertEqual(answer("org", "retention")["groups_ms"], 0)
+        for words, name in (("hold list", "case"), ("user list", "kept@example.org"), ("usergroup list", "crew"),
+                            ("namespace list", "shop")):
+            self.assertIn(name, helper(*words.split()))
+        helper("chat", "delete", "kept", "--yes")  # Other tests count what the default policy would delete.
 
     def test_a_policy_that_deletes_nothing_now_needs_no_answer(self):
         User("ben").send("d/ben/ben", "today")

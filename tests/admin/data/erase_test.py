@@ -47,7 +47,7 @@ class Person(unittest.TestCase):
         alice.send(direct(zoe, alice), "to Zoe")
 
     def tearDown(self):
-        helper("user", "erase", self.zoe.id)
+        helper("user", "erase", "--yes", self.zoe.id)
 
     def test_the_audit_log_finds_her_by_login_and_after_erasure_by_id(self):
         def actions(who):
@@ -56,7 +56,7 @@ class Person(unittest.TestCase):
 
         helper("user", "role", self.zoe.id, "admin")
         self.assertEqual(actions(self.login), ["user.join", "user.role"])
-        helper("user", "erase", self.zoe.id)
+        helper("user", "erase", "--yes", self.zoe.id)
         self.assertEqual(actions(self.zoe.id), ["user.join", "user.role", "user.erase"])
         for gone in (self.login, "Zoe hers id"):
             self.assertEqual(actions(gone), [])
@@ -107,7 +107,7 @@ class Person(unittest.TestCase):
         alice.do("report", c=self.apart, s=2)
         until(lambda: "hers" in json.dumps(alice.ask("reports")))
         until(lambda: len(alice.ask("find", q="hers")["hits"]) == 4)
-        self.assertIn("5 messages, 1 reaction, 1 file,", parley("user", "erase", self.login))
+        self.assertIn("5 messages, 1 reaction, 1 file,", parley("user", "erase", "--yes", self.login))
         self.assertNotIn("hers", everything("after"))
         self.assertEqual(texts(alice, self.group), [None, "stays"])
         self.assertEqual(alice.events(self.group, th=self.root)[1]["b"]["text"], "an answer")
@@ -120,7 +120,7 @@ class Person(unittest.TestCase):
         self.assertNotIn("hers", json.dumps(told))
         until(lambda: alice.ask("find", q="hers")["hits"] == [])
         alice.do("chat.owner", c=self.group, user=alice.id)
-        self.assertIn("0 messages, 0 reactions, 0 files", parley("user", "erase", zoe.id))
+        self.assertIn("0 messages, 0 reactions, 0 files", parley("user", "erase", "--yes", zoe.id))
         helper("user", "export", zoe.id, WORK / "rest")
         (person,) = lines(WORK / "rest/person.json")
         self.assertEqual({key for key, value in person.items() if value} - {"seen"}, {"u"})
@@ -144,10 +144,10 @@ class Many(unittest.TestCase):
 
     def test_an_erasure_that_was_killed_goes_on(self):
         carol, dave, group = self.imported("killed", 1500)
-        with subprocess.Popen(command("user", "erase", "carol killed", "--json")) as first:
+        with subprocess.Popen(command("user", "erase", "--yes", "carol killed", "--json")) as first:
             until(lambda: dave.ask("hist", c=group, limit=1)["head"] > 1501)
             first.kill()
-        parley("user", "erase", carol.id)
+        parley("user", "erase", "--yes", carol.id)
         events = dave.events(group)
         self.assertEqual({event["re"] for event in events if event["k"] == "del"}, set(range(1, 1501)))
         self.assertNotIn("old", json.dumps(events))
@@ -157,13 +157,13 @@ class Many(unittest.TestCase):
         held = self.imported("held", 2)[2]
         dave.send(group, "new")
         helper("retention", held, "--forever")
-        self.assertEqual(parley("org", "retention", "groups", "--days", 30),
+        self.assertEqual(parley("org", "retention", "groups", "--yes", "--days", 30),
                          "channels: 30 days\ndirect chats: forever\n")
         until(lambda: retention(group) == {"first": 3, "last": 3, "keep_ms": 30 * 86400000})
         self.assertEqual(retention(direct(carol, dave)), {"first": 1, "last": 1})
         self.assertEqual(retention(held), {"first": 1, "last": 2})
-        self.assertRegex(parley("retention", held, "--default"), "30 days.*default")
-        parley("org", "retention", "--days", 40)
+        self.assertRegex(parley("retention", held, "--yes", "--default"), "30 days.*default")
+        parley("org", "retention", "--yes", "--days", 40)
         until(lambda: "no records" in helper("retention", direct(carol, dave)))
         until(lambda: "no records" in helper("retention", held))
         self.assertEqual(parley("org", "retention", "--forever"), "channels: forever\ndirect chats: forever\n")

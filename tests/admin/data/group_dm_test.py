@@ -103,7 +103,7 @@ class Channels(unittest.TestCase):
 
     def test_an_erased_user_becomes_neither_member_nor_owner(self):
         ann, zoe = people(2)
-        helper("user", "erase", zoe.id)
+        helper("user", "erase", "--yes", zoe.id)
         chat = channel(ann, "after zoe", [zoe])
         self.assertEqual(status(ann.ask("chat.add", c=chat, users=[zoe.id])), 422)
         self.assertEqual(status(ann.ask("chat.owner", c=chat, user=zoe.id)), 422)

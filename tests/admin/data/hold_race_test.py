@@ -66,23 +66,23 @@ class HoldRace(ClusterCase):
         result = cli("import", archive("new"), "--replace", self.channel, build=TESTED)
         self.assert_preserved(self.channel)
         result.want("the import continues", 0, "legal hold")
-        cli("hold", "lift", self.channel).ok()
+        cli("hold", "lift", "--yes", self.channel).ok()
         cli("import", archive("new")).ok()
         self.assertNotIn("evidence", cli("chat", "tail", self.channel).ok().out)
 
     def test_an_import_reports_a_user_who_is_erased_while_it_writes(self) -> None:
         self.trigger = self.channel, "too late"
-        self.interfere = lambda _: cli("user", "erase", "bob@a.example", "--nodes", at(2)).ok()
+        self.interfere = lambda _: cli("user", "erase", "--yes", "bob@a.example", "--nodes", at(2)).ok()
         result = cli("import", archive("too late", second=1), build=TESTED)
         result.want("the import fails", 1, "erased during the import")
-        cli("user", "erase", result.stderr.rpartition("parley user erase ")[2].partition("`")[0]).ok()
+        cli("user", "erase", "--yes", result.stderr.rpartition("parley user erase ")[2].partition("`")[0]).ok()
         self.assertNotIn("too late", cli("chat", "tail", self.channel).ok().out)
 
     def test_an_erasure_stops_and_the_next_run_keeps_copies(self):
         self.trigger = self.channel, "erased"
-        result = cli("user", "erase", "bob@a.example", build=TESTED)
+        result = cli("user", "erase", "--yes", "bob@a.example", build=TESTED)
         if result.code != 0:
-            cli("user", "erase", "bob@a.example").want("the next run", 0, "legal holds keep")
+            cli("user", "erase", "--yes", "bob@a.example").want("the next run", 0, "legal holds keep")
         self.assert_preserved(self.channel)
         result.want("the erasure stops", 1, "legal hold")
 

@@ -34,7 +34,7 @@ class Hold(OneNodeCase):
         self.assertEqual(self.parley("hold", "list", "--json").ok().json,
                          [{"c": self.chat, "title": "Falcon", "deleted": 3}])
         self.assertEqual(self.parley("hold", "lift", "Falcon", "--dry-run", "--json").ok().json["deleted"], 3)
-        self.parley("hold", "lift", "Falcon").ok()
+        self.parley("hold", "lift", "--yes", "Falcon").ok()
         self.parley("hold", "add", "Falcon").ok()
         exported = self.export()
         self.assertEqual([text for text in evidence if text in exported], [])
@@ -90,16 +90,16 @@ class Hold(OneNodeCase):
         self.parley("hold", "add", "Falcon").ok()
         self.alice.do("retention.set", c=self.chat, days=1)
         self.assertEqual(self.alice.ask("chat.delete", c=self.chat)["t"], "DENIED")
-        self.parley("chat", "delete", self.chat).want("an operator's typo", 1, "legal hold")
+        self.parley("chat", "delete", "--yes", self.chat).want("an operator's typo", 1, "legal hold")
         self.parley("user", "erase", "u/bob", "--dry-run").want("a warning", 0, "Legal holds would keep")
         cli("backup", "backups").ok()
-        self.parley("user", "erase", "u/bob").want("an erasure", 0, "legal holds keep")
+        self.parley("user", "erase", "--yes", "u/bob").want("an erasure", 0, "legal holds keep")
         self.assertEqual(self.texts(self.chat), [])
         self.assert_erased_by_operator()
         cli("backup", "revocations", "backups").ok()
         self.restore("backups")
         self.assert_erased_by_operator()
-        self.parley("hold", "lift", self.chat).ok()
+        self.parley("hold", "lift", "--yes", self.chat).ok()
         self.parley("hold", "add", self.chat).ok()
         self.assertNotIn("Bob", self.export())
 
@@ -113,7 +113,7 @@ class Hold(OneNodeCase):
 
     def test_a_restore_keeps_a_hold_and_a_policy_that_are_newer_than_the_backup(self):
         message = self.alice.send(self.chat, "evidence")
-        cli("org", "retention", "--days", 30).ok()
+        cli("org", "retention", "--yes", "--days", 30).ok()
         cli("backup", "backups").ok()
         self.parley("hold", "add", "Falcon").ok()
         cli("org", "retention", "--forever").ok()

@@ -247,7 +247,7 @@ class Markers(unittest.TestCase):
         copy = json.loads(helper("chat", "restore", WORK / "backups", self.deleted, "--json", env=faked_clock()))
         self.assertIn("comes back", str(self.alice.events(copy["c"])))
         self.ask("invite.new", note="*")
-        helper("user", "erase", "u/zoe", env=faked_clock())
+        helper("user", "erase", "--yes", "u/zoe", env=faked_clock())
         self.assertEqual(self.in_responses(self.alice), set())
         self.restart(30)
         let_half_a_day_pass(43)

@@ -94,7 +94,7 @@ class Files(Case):
         self.store.intercept = lambda request: None
         self.put(alice.ask("file.put", id=unfinished)["parts"][0])
         self.assertEqual(request(f"/v1/files/{unfinished}", None, alice.auth, "DELETE")[0], 204)
-        parley("user", "erase", "u/alice").ok()
+        parley("user", "erase", "--yes", "u/alice").ok()
         self.start_front()
         until(lambda: not self.store.objects and not self.store.uploads, "the bucket is empty")
 

@@ -52,7 +52,7 @@ class Traces(unittest.TestCase):
         resume_dev(env=faked_clock()).ok()
         alice.send(self.group, k="del", re=self.carrier)
         until(lambda: alice.download(self.group, self.file) == 404)
-        helper("user", "erase", LOGIN, env=faked_clock())
+        helper("user", "erase", "--yes", LOGIN, env=faked_clock())
         until(lambda: len(alice.ask("find", q="behind")["hits"]) == 1)
         # A search hides them before the index has deleted them, which it must have done by the next start.
         until(lambda: index_rows("message WHERE text LIKE '%xylophonics%' OR text LIKE '%kestrel%'") == 0)

@@ -108,7 +108,7 @@ class Administrator:
             self.reached.add("failed_verification")
             return
         self.backup_damaged = self.repair_due = False
-        self.parley("backup", "forget", *self.place("--keep-daily", 2)).ok()
+        self.parley("backup", "forget", "--yes", *self.place("--keep-daily", 2)).ok()
 
     def verify_bucket(self):
         result = self.parley("cold", "verify", *self.machines.bucket_login, "--json")

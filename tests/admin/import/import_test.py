@@ -319,7 +319,7 @@ class Guards(unittest.TestCase):
             **slack("aged", groups=[{"id": "G5", "name": "aged", "members": ["Uageda"]}]),
             "aged/2017-07-14.json": [said("Uageda", 1, "old"), said("Uageda", recent, "recent")]}))
         chat = User.named("alice aged").chats()["aged"]["c"]
-        helper("retention", chat, "--days", 30)
+        helper("retention", chat, "--yes", "--days", 30)
         until(lambda: "records 1 to" not in helper("retention", chat))
         self.assertIn("records 2 to 2", helper("retention", chat))
 

@@ -111,7 +111,7 @@ class Later(unittest.TestCase):
     def test_a_deleted_group_stays_deleted(self):
         team = Team("deleted")
         alice, chat = team.first([team.said("alice", 10, "before")])
-        helper("chat", "delete", chat)
+        helper("chat", "delete", "--yes", chat)
         imported(team.archive([team.said("alice", 10, "before"), team.said("carol", 20, "after")],
                               members=["alice", "bob", "carol"]), build=BUILD)
         self.assertIn("deleted here", REPORT.read_text())
@@ -178,7 +178,7 @@ class Later(unittest.TestCase):
         for seq in 2, 5, 6:
             alice.send(chat, k="del", re=seq)
         team.user("carol").do("chat.leave", c=chat)
-        helper("user", "erase", "dave@gone.example")
+        helper("user", "erase", "--yes", "dave@gone.example")
         old[1]["reactions"] = [{"name": "wave", "users": [team.key("bob")]}]
         new = [said("alice", 4, "earlier"), said("bob", 25, "between"), said("alice", 60, "later"),
                said("dave", 70, "new but erased")]
@@ -225,7 +225,7 @@ class Later(unittest.TestCase):
         # Programs that convert other exports to Slack's format give different people the same id.
         self.assertEqual(added(name="carol", profile={"email": "carol@moved.example"})[0], 1)
         self.assertEqual(added("Cother", name="bob", profile={"email": "bob@other.example"})[0], 1)
-        helper("user", "erase", bob.id)
+        helper("user", "erase", "--yes", bob.id)
         self.assertEqual(added(name="deactivateduser", deleted=True), (0, 0))
 
     def test_a_guessed_owner_does_not_join_a_group_that_has_one(self):
@@ -243,11 +243,11 @@ class Later(unittest.TestCase):
         messages = [team.said("alice", 10, "expired"), team.said("alice", now - 20 * DAY, "kept"),
                     team.said("alice", now + 900 * DAY, "from the future")]
         alice, chat = team.first(messages[:2])
-        helper("retention", chat, "--days", 30)
+        helper("retention", chat, "--yes", "--days", 30)
         until(lambda: "records 2 to" in helper("retention", chat))
         archive = team.archive([*messages, team.said("bob", now - 19 * DAY, "late")])
         self.assertEqual(imported(archive)["messages"], (4, 2, 1, 1))
-        helper("retention", chat, "--days", 10)
+        helper("retention", chat, "--yes", "--days", 10)
         until(lambda: "records 4 to 4" in helper("retention", chat))
         self.assertEqual(imported(archive, build=BUILD)["messages"], (4, 0, 1, 3))
 
@@ -255,7 +255,7 @@ class Later(unittest.TestCase):
         team = Team("policy")
         recent = team.said("alice", int(time.time()) - THEN - DAY, "recent")
         _, chat = team.first([recent])
-        helper("retention", chat, "--days", 30)
+        helper("retention", chat, "--yes", "--days", 30)
         archive = team.archive([team.said("alice", 10, "old"), recent])
         self.assertEqual(imported(archive)["messages"], (2, 0, 1, 1))
         helper("hold", "add", chat)
@@ -420,7 +420,7 @@ class RacesAndInterruptions(unittest.TestCase):
                                 team.said("carol", 30, "erased too"), team.said("bob", future, "future")],
                                members=["alice", "bob", "carol"])
         helper("import", archive, "--unconfirmed")
-        helper("user", "erase", carol.id)
+        helper("user", "erase", "--yes", carol.id)
         counts = imported(archive)
         self.assertEqual((counts["messages"], counts["users"][1], counts["members"][1]), ((4, 0, 2, 2), 0, 0))
 

@@ -201,7 +201,7 @@ class OpenLdap(LdapCase):
         self.assertEqual([self.show(login)["user"] for login in ("alund", "anna")], [anna.id, namesake.id])
         self.assertEqual([log_in("alund").id == anna.id, namesake.id == anna.id], [True, False])
 
-        cli("user", "erase", "alund").ok()
+        cli("user", "erase", "--yes", "alund").ok()
         self.assertEqual(self.sync(), [])
         self.assertNotIn("lund", cli("audit").out.lower())
         self.assertNotEqual(log_in("alund").id, anna.id)
@@ -453,7 +453,7 @@ class OpenLdap(LdapCase):
         self.assertEqual(in_console("guest@example.test"), {carl.id, guest.id})
         self.assertEqual(rename("sales@example.test"), "ok")
         cli("user", "deactivate", "guest@example.test").want("only Carl", 0, carl.id)
-        cli("user", "erase", "carl@example.test").ok()
+        cli("user", "erase", "--yes", "carl@example.test").ok()
         self.assertEqual(rename("carl@example.test"), "ok")
 
     def test_a_server_that_hangs_is_skipped(self):

@@ -218,7 +218,7 @@ Test(welcome, a_photo_is_served_until_it_is_replaced_removed_or_erased)
     struct stat exported;
     snprintf(text, sizeof(text), "%s/export/photo.jpg", cluster.dir.path);
     cr_expect(stat(text, &exported) == 0 && exported.st_size == 20000);
-    run_parley(0, "", "user erase", ada.id);
+    run_parley(0, "", "user erase --yes", ada.id);
     expect_photo(first, NULL);
     buf_free(&image);
 }

@@ -151,7 +151,7 @@ Test(console, users_are_listed_changed_and_notified_of_a_reset)
     expect_audit("'user':'bob','action':'user.deactivate'", "end", "refused ");
 
     cr_expect_eq(ask(&alice, "user.role", "{'user':'nobody','rank':'admin'}"), 422);
-    parley("user erase bob");
+    parley("user erase --yes bob");
     cr_expect_eq(ask(&alice, "user.activate", "{'user':'bob'}"), 422);
     expect_users("'filter':'deactivated'", "");
     ws_close(&ann.ws);

@@ -590,7 +590,7 @@ static void deactivation_and_erasure_are_fenced(void)
     PARLEY(2, "key queue", "retention e2ee/queue/bob --days 1");
     put_record("q/jobs"); /* An application stream, which must not count as a key queue. */
     PARLEY(0, "1 day", "retention q/jobs --days 1");
-    PARLEY(0, "", "user erase bob");
+    PARLEY(0, "", "user erase --yes bob");
     expect_new_roster(&known);
     use_chat(group);
     expect_new_roster(&in_group);

@@ -892,7 +892,7 @@ Test(keys, only_permitted_users_can_exchange_keys)
     cr_expect_str_eq(devices_of(&bob), "A");
     cr_expect_geq(number("ok.activated"), number("ok.since"));
     OK(&alice, "keys.send", SEND "{'alice':{'*':{}}}", "A", 1, 1);
-    parley("user erase bob");
+    parley("user erase --yes bob");
     check_erased_sender();
     OK(&alice, "keys.send", SEND "{'bob':{'*':{}}}", "A", 2, 2);
     OK(&alice, "keys.query", "'users':{'bob':-1}");

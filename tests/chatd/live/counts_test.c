@@ -524,8 +524,8 @@ static void trim_longest_chat(void)
     struct model_chat *chat = &chats[0];
     for (int i = 1; i < DEVICE_CHATS; i++)
         if (chats[i].head > chat->head) chat = &chats[i];
-    cr_assert_eq(cluster_parley(&cluster, &text, "retention %s --bytes 1500", chat->id), 0, "%s",
-                 text);
+    cr_assert_eq(cluster_parley(&cluster, &text, "retention %s --bytes 1500 --yes", chat->id), 0,
+                 "%s", text);
     free(text);
     for (int64_t until = now_ms() + QUIET_MS; chat->first <= 1 && now_ms() < until;) {
         cluster_advance(50);

@@ -270,7 +270,7 @@ test('a webhook follows the rights of its owner until an admin adopts it', LIMIT
         demoted: (c, user) => boss.ask('chat.role', { c, users: [user], role: 'member' }),
         silenced: (c, user) => cluster.parley('user', 'mute', user, '--hours', '1'),
         deactivated: (c, user) => cluster.parley('user', 'deactivate', user),
-        erased: (c, user) => cluster.parley('user', 'erase', user),
+        erased: (c, user) => cluster.parley('user', 'erase', '--yes', user),
     };
     for (const [user, lose] of Object.entries(losses)) {
         const owner = cluster.user(user);

@@ -106,7 +106,7 @@ Test(deletion_faults, a_hold_prevents_encryption_or_reports_that_it_came_too_lat
     add_hold = true;
     cr_expect_eq(post(ALICE, "chat.encrypt", ENCRYPT), 403, "added during the request");
     cr_expect_eq(post(ALICE, "chat.encrypt", ENCRYPT), 403);
-    expect_output("hold lift " CHAT, "no longer");
+    expect_output("hold lift --yes " CHAT, "no longer");
     cr_assert_eq(cluster_parley(&cluster, NULL, "backup %s/backup", cluster.dir.path), 0);
     cr_expect_eq(post(ALICE, "chat.encrypt", ENCRYPT), 200);
     expect_output("hold add " CHAT, "only ciphertext");

@@ -104,7 +104,7 @@ Test(hist, a_chat_goes_on_when_its_beginning_is_trimmed)
     char *said;
     for (int n = 1; n <= 40; n++)
         send_long(chat, n, 1000);
-    cr_expect_eq(cluster_parley(&cluster, &said, "retention %s --bytes 20000", chat), 0, "%s",
+    cr_expect_eq(cluster_parley(&cluster, &said, "retention %s --bytes 20000 --yes", chat), 0, "%s",
                  said);
     cr_expect_not_null(strstr(said, "the last 20000 bytes"), "%s", said);
     free(said);
@@ -146,7 +146,7 @@ Test(hist, a_thread_goes_on_when_its_root_is_trimmed)
         send_long(chat, n, 1000);
     say(&alice, REPLY, chat, 41, 5);
     expect_ok(&alice, 2);
-    cr_expect_eq(cluster_parley(&cluster, &said, "retention %s --bytes 20000", chat), 0, "%s",
+    cr_expect_eq(cluster_parley(&cluster, &said, "retention %s --bytes 20000 --yes", chat), 0, "%s",
                  said);
     free(said);
     cr_assert_gt(trimmed_first(chat), 6);
@@ -194,8 +194,8 @@ Test(hist, a_mention_that_is_trimmed_counts_no_more)
         if (trimmed) break;
         for (int n = 2; n <= 40; n++)
             send_long(chat, n, 1000);
-        cr_expect_eq(cluster_parley(&cluster, &said, "retention %s --bytes 20000", chat), 0, "%s",
-                     said);
+        cr_expect_eq(cluster_parley(&cluster, &said, "retention %s --bytes 20000 --yes", chat), 0,
+                     "%s", said);
         free(said);
         cr_assert_gt(trimmed_first(chat), 1);
     }

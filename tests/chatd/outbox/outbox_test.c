@@ -153,7 +153,7 @@ Test(outbox, an_interrupted_erasure_is_finished)
     MUST(&zoe, "send",
          "{\"c\":\"<GROUP>\",\"key\":\"a\",\"k\":\"msg\",\"b\":{\"text\":\"hunter2\"}}");
     writes_block(GROUP_STREAM);
-    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase %s", account), 1);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase --yes %s", account), 1);
     (void)writes_resume();
     cr_assert(reply_has(&alice, "hist", "{\"c\":\"<GROUP>\"}", "hunter2"));
     cr_expect(output_has("user activate Zoe", "is being erased"));
@@ -168,7 +168,7 @@ Test(outbox, an_interrupted_erasure_is_finished)
 Test(outbox, an_erasure_that_is_interrupted_in_its_last_step_is_finished)
 {
     writes_block(DIRECTORY_PEOPLE);
-    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase %s", account), 1);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase --yes %s", account), 1);
     (void)writes_resume();
     outbox_drain();
     cr_expect(output_has("audit --action user.erase", "outbox"));
@@ -178,7 +178,7 @@ Test(outbox, an_erasure_that_is_interrupted_in_its_last_step_is_finished)
 static void interrupt_lift(void)
 {
     writes_block(HELD_STREAM);
-    cr_assert_eq(cluster_parley(&cluster, NULL, "hold lift All"), 1);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "hold lift --yes All"), 1);
     (void)writes_resume();
     cr_assert(output_has("check --wait 1 --repair", "kept without a hold"));
 }

@@ -312,7 +312,7 @@ Test(guards, erasure_removes_the_address_that_version_0_3_put_into_the_audit_log
                     .stream = slice_str(AUDIT_STREAM), .records = &record, .records_count = 1});
     }
     PARLEY("user role zoe member");
-    PARLEY("user erase zoe");
+    PARLEY("user erase --yes zoe");
     PARLEY("audit --json");
     cr_expect_null(strstr(output, "zoe.miller"), "%s", output);
     cr_expect_not_null(strstr(output, "bob@example.org"), "%s", output);

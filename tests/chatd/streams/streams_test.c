@@ -286,7 +286,7 @@ Test(streams, space_that_an_operator_frees_can_be_used_by_other_streams)
     fill(&shop, "old", 12, 1000);
     cluster_advance(MEASURED_MS);
     ASK(&shop, "append", "'stream':'s','records':['a']", "'t':'QUOTA'");
-    PARLEY(0, "retention app/shop/old --bytes 1000");
+    PARLEY(0, "retention app/shop/old --bytes 1000 --yes");
     cluster_advance(8000);
     ASK(&shop, "read", "'stream':'old','from':10", "'t':'TRIM'");
     ASK(&shop, "append", "'stream':'s','records':['a']", "'last':1");

@@ -331,7 +331,7 @@ static void begin_upload(struct ws *ws, unsigned bucket_port)
 static void forget_bucket(void)
 {
     char name[32];
-    MUST("user erase u/eve1");
+    MUST("user erase --yes u/eve1");
     const char *advice = strstr(output, "job forget ");
     cr_assert(advice != NULL && sscanf(advice, "job forget %31[^`]", name) == 1, "%s", output);
     MUST("job forget %s", name);
@@ -347,7 +347,7 @@ static void remove_index(void)
 static void delete_index(void)
 {
     char path[sizeof(cluster.dir.path) + 32];
-    MUST("user erase u/eve1");
+    MUST("user erase --yes u/eve1");
     cr_expect_not_null(strstr(output, "old search index"), "%s", output);
     (void)PARLEY("search status");
     cr_expect_not_null(strstr(output, "old search index"), "%s", output);

@@ -200,7 +200,7 @@ Test(propagation, erasing_a_user_shows_no_presence_to_those_they_blocked)
     submit(&ann, "pres.watch", DIRECT ",'users':['bob#']");
     cr_assert_eq(status_of(&ann), 200);
     hold_link();
-    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase u/bob1"), 0);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase --yes u/bob1"), 0);
     release_link();
     cr_assert_eq(listen_for(&ann, 3000), 0);
     cr_expect_gt(occurrences("'on':false"), 0);

@@ -366,7 +366,7 @@ Test(repeating, check_repairs_a_series_export_has_its_rule_and_erasure_ends_it)
     cr_expect_str_eq(json_string_value(json_object_get(rule, "tz")), "Europe/Berlin");
     json_decref(exported);
 
-    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase u/bob1"), 0);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user erase --yes u/bob1"), 0);
     go_to("2027-01-16 11:00");
     struct buf rows = read_rows(
         &cluster, query_attributes(slice_str(TIMERS_STREAM "bob1"), slice_str(""), TIMERS_MAX));

@@ -58,7 +58,7 @@ test('the command changes the same groups as the operations, within their rules'
         [['add', 'pager', 'ann'], /LDAP/],
     ])
         await assert.rejects(usergroup(...words), why);
-    await usergroup('delete', 'pager');
+    await usergroup('delete', 'pager', '--yes');
     await assert.rejects(boss.ask('usergroup.get', { handle: 'pager' }), { t: 'GONE' });
 });
 
@@ -160,7 +160,7 @@ test('deactivated and erased users drop out', async () => {
         'ops',
         'staff',
     ]);
-    await cluster.parley('user', 'erase', 'leaver');
+    await cluster.parley('user', 'erase', '--yes', 'leaver');
     assert.deepEqual((await boss.ask('usergroup.get', { handle: 'ops' })).users, ['bob']);
     assert.deepEqual((await boss.ask('usergroup.get', { handle: 'staff' })).users, crowd('s', 999));
     await set('ops', ['leaver']);

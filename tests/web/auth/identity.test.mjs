@@ -196,7 +196,7 @@ test('administrators, bots, erased users and bad logins are refused', async () =
     ];
     const { u: bot } = await boss.ask('bot.add', { name: 'Echo' });
     await boss.ask('user.role', { user: admin, rank: 'admin' });
-    await cluster.parley('user', 'erase', erased);
+    await cluster.parley('user', 'erase', '--yes', erased);
     for (const [id, status] of Object.entries({
         [admin]: 403,
         [erased]: 422,

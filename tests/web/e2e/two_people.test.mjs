@@ -532,7 +532,7 @@ test("an erased user's message leaves the browser's storage, although its chat i
     await bob.reload();
     await bob.locator('.dot.online').waitFor();
     await until('it is stored', isStored);
-    await cluster.parley('user', 'erase', 'zoe');
+    await cluster.parley('user', 'erase', '--yes', 'zoe');
     await until('it is gone', async () => !(await isStored()));
 });
 

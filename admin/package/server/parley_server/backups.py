@@ -165,4 +165,4 @@ def follow_backups(*, take_over: bool) -> None:
 def prune(options: argparse.Namespace) -> None:
     """The verification service applies PARLEY_BACKUP_KEEP itself. `parley` validates the file before it deletes."""
     if backup_setting("MONTHS") and not backup_setting("KEEP") and backup_setting("DIR").startswith("/"):
-        show("env", f"PARLEY_CONFIG={ETC}/parley.ini", "parley", "backup", "forget")
+        show("env", f"PARLEY_CONFIG={ETC}/parley.ini", "parley", "backup", "forget", "--yes")
