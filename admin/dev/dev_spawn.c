@@ -170,6 +170,7 @@ static struct args chatd_args(const struct dev *dev, uint64_t j)
     /* Let webhooks call the developer's programs on localhost. This is safe without --host, because
      * nobody else can log in. */
     if (local) arg(&args, "--allow-network", "127.0.0.1");
+    if (local) arg(&args, "--allow-user-network", "127.0.0.1");
     if (options->origin[0] != '\0') {
         arg(&args, "--origin", "%s", options->origin);
         arg(&args, "--embed-origin", "%s", options->origin);

@@ -326,9 +326,8 @@ static int set_turn(void *arg, const char *value, const char **why)
 }
 
 /* NETWORK,... */
-static int set_reach(void *arg, const char *value, const char **why)
+static int add_networks(struct egress *reach, const char *value, const char **why)
 {
-    struct egress *reach = &((struct front_config *)arg)->reach;
     int rv = -1;
     *why = "expected a network such as 10.0.0.0/8 or fd00::/8, with all host bits zero";
     for (char *item; (item = config_next_item(&value)) != NULL; reach->networks_count++) {
@@ -339,6 +338,16 @@ static int set_reach(void *arg, const char *value, const char **why)
         if (rv != 0) break;
     }
     return rv;
+}
+
+static int set_reach(void *arg, const char *value, const char **why)
+{
+    return add_networks(&((struct front_config *)arg)->reach, value, why);
+}
+
+static int set_user_reach(void *arg, const char *value, const char **why)
+{
+    return add_networks(&((struct front_config *)arg)->user_reach, value, why);
 }
 
 static int set_outbound(void *arg, const char *value, const char **why)
@@ -592,10 +601,14 @@ static const struct option OPTIONS[] = {
      set_turn},
     {"previews", "on|off", "fetch link previews (default: on)", set_previews},
     {"allow-network", "NETWORK ...",
-     "allow webhooks, push and link previews to connect to this private network, such as "
+     "allow webhooks, commands and bots to connect to this private network, such as "
      "10.0.0.0/8; repeatable",
      set_reach},
     {.name = "reach"},
+    {"allow-user-network", "NETWORK ...",
+     "let every user, even a guest, preview the pages of this private network, and receive Web "
+     "Push through it; repeatable",
+     set_user_reach},
     {"outbound-proxy", "URL",
      "send push, webhook, link preview, S3 and OIDC requests through this HTTP proxy: "
      "http://HOST:PORT (default: none)",
@@ -813,7 +826,8 @@ int front_config_read(int argc, char **argv, struct front_config *config,
         .limit_user = RATE_USER_DEFAULT,
         .limit_chat = RATE_CHAT_DEFAULT,
         .limit_address = RATE_ADDRESS_DEFAULT};
-    config->reach.proxy = config->oidc.proxy = config->files.bucket.proxy = &config->outbound;
+    config->reach.proxy = config->user_reach.proxy = &config->outbound;
+    config->oidc.proxy = config->files.bucket.proxy = &config->outbound;
     config->mail.oauth.proxy = &config->outbound;
     if (shared_configure("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;

@@ -83,8 +83,9 @@ struct front_config {
     size_t turns_count;
     char *proxies[CONFIG_LIST_MAX]; /* Addresses that tell for whom they ask. */
     size_t proxies_count;
-    struct egress reach;                            /* Whom to ask, beside the public internet. */
-    struct outbound_proxy outbound;                 /* reach, oidc and the bucket point to it. */
+    struct egress reach;            /* For URLs from operators and administrators. */
+    struct egress user_reach;       /* For URLs that any user can choose. */
+    struct outbound_proxy outbound; /* Those, oidc and the bucket point to it. */
     uint64_t limit_user, limit_chat, limit_address; /* Requests a second; 0: as many as come. */
     struct front_limits limits;
     char *web; /* Folder of the web client; NULL: none is served. */

@@ -43,7 +43,7 @@ static int send_test(struct rpc *rpc, int *status)
         return ERR_NOT_FOUND;
     err = write_request(rpc, &to, &written);
     if (err != 0) return err;
-    struct outgoing_request request = {.reach = &rpc->worker->front->config->reach,
+    struct outgoing_request request = {.reach = &rpc->worker->front->config->user_reach,
                                        .url = (const char *)written.url.data,
                                        .headers = (const char *const *)written.headers,
                                        .body = buf_bytes(&written.body)};

@@ -349,8 +349,10 @@ static void send_request(struct delivery *delivery)
         return;
     }
     delivery->step = DELIVERY_SENDING;
+    const struct front_config *config = deliveries->worker->front->config;
+    bool is_users_url = delivery->way == NOTICE_WEBPUSH;
     delivery->request =
-        (struct outgoing_request){.reach = &deliveries->worker->front->config->reach,
+        (struct outgoing_request){.reach = is_users_url ? &config->user_reach : &config->reach,
                                   .url = (const char *)delivery->written.url.data,
                                   .headers = (const char *const *)delivery->written.headers,
                                   .body = buf_bytes(&delivery->written.body),

@@ -41,7 +41,7 @@ static bool fetch(struct fetcher *fetcher, struct slice target, size_t bytes_max
         task_free_since(rpc->task, mark); /* Free the last redirect's body; it may be large. */
         uint64_t spent_ms = env_now_ms(rpc->task->env) - rpc->received_ms;
         if (spent_ms >= LINK_MS) break;
-        *request = (struct outgoing_request){.reach = &rpc->worker->front->config->reach,
+        *request = (struct outgoing_request){.reach = &rpc->worker->front->config->user_reach,
                                              .url = (const char *)fetcher->url->data,
                                              .headers = HEADERS,
                                              .limit_ms = (uint32_t)(LINK_MS - spent_ms),

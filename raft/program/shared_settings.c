@@ -81,6 +81,7 @@ const struct shared_setting SHARED_SETTINGS[] = {
     {"health-messages", .flags = SHARED_CHATD},
     {"upgrade-days", .flags = SHARED_CHATD},
     {"allow-network", .flags = SHARED_CHATD | SHARED_LIST, .alias = "reach"},
+    {"allow-user-network", .flags = SHARED_CHATD | SHARED_LIST},
     {"outbound-proxy", .flags = SHARED_CHATD},
     {"outbound-proxy-login", .flags = SHARED_CHATD | SECRET, .parent = "outbound-proxy"},
     {"outbound-proxy-dns", .flags = SHARED_CHATD, .parent = "outbound-proxy"},

@@ -231,7 +231,13 @@ describe('the work budget', { timeout: 120000 }, () => {
 });
 
 describe('shared pools', { timeout: 120000 }, () => {
-    before(() => rig.restart({ workers: 1, 'allow-network': '127.0.0.0/8' }));
+    before(() =>
+        rig.restart({
+            workers: 1,
+            'allow-network': '127.0.0.0/8',
+            'allow-user-network': '127.0.0.0/8',
+        }),
+    );
 
     test("one user's slow push services get only half of the outgoing requests", async (t) => {
         const user = rig.user();

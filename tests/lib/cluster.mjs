@@ -236,7 +236,8 @@ export class Cluster {
         return [
             ...['--listen', this.address(1000 + n), '--ops', this.address(1100 + n)],
             ...['--nodes', this.nodeAddresses, '--key', `HS256::${this.path('secret')}`],
-            ...['--allow-network', '127.0.0.0/8', '--origin', this.origin(1), '--workers', 1],
+            ...['--allow-network', '127.0.0.0/8', '--allow-user-network', '127.0.0.0/8'],
+            ...['--origin', this.origin(1), '--workers', 1],
         ];
     }
 

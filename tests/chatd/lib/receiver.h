@@ -8,7 +8,7 @@
 #include "log/base/codec.h"
 
 /* The flag that lets front-ends connect to the receiver. */
-#define RECEIVER_REACH "--allow-network 127.0.0.1"
+#define RECEIVER_REACH "--allow-network 127.0.0.1 --allow-user-network 127.0.0.1"
 
 struct receiver {
     int listener, fd; /* fd is the connection that awaits a response. */

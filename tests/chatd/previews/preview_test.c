@@ -182,7 +182,7 @@ static void restart(const char *options)
 
 Test(preview, fetches_only_from_allowed_hosts)
 {
-    restart("");
+    restart("--allow-network 127.0.0.1"); /* That is for webhooks. */
     ask();
     expect_answer("{}");
     restart(RECEIVER_REACH " --previews off");

@@ -36,7 +36,12 @@ export class Cluster {
         await this.#reply();
         this.secret = await readFile(path.join(this.dir, 'cluster/secret'), 'utf8');
         this.pushes = await PushService.open();
-        const settings = ['[chatd]', 'workers = 1', 'allow-network = 127.0.0.1/32'];
+        const settings = [
+            '[chatd]',
+            'workers = 1',
+            'allow-network = 127.0.0.1/32',
+            'allow-user-network = 127.0.0.1/32',
+        ];
         if (bucket) {
             this.ports = await reservePorts();
             this.bucket = await Bucket.open({ dir: this.dir, port: this.ports.base });
