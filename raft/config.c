@@ -295,7 +295,7 @@ int config_read(int argc, char **argv, struct config *out, char why[OPTIONS_WHY_
 {
     *out = (struct config){.memory_bytes = NODE_MEMORY_BYTES, .logging = LOGGING_DEFAULT};
     if (shared_configure("logd", argc, argv, rows, ARRAY_COUNT(rows), out, why) != 0) return -1;
-    options_environment_warn("logd", rows, ARRAY_COUNT(rows));
+    if (options_environment_check("logd", argc, argv, rows, ARRAY_COUNT(rows), why) != 0) return -1;
     if (options_environment("logd", argc, argv, rows, ARRAY_COUNT(rows), out, why) != 0) return -1;
     if (options_flags(argc, argv, rows, ARRAY_COUNT(rows), out, why) != 0) return -1;
     return out->help || out->version ? 0 : config_whole(out, why);

@@ -831,7 +831,8 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     config->mail.oauth.proxy = &config->outbound;
     if (shared_configure("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
-    options_environment_warn("chatd", OPTIONS, ARRAY_COUNT(OPTIONS));
+    if (options_environment_check("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), why) != 0)
+        return -1;
     if (options_environment("chatd", argc, argv, OPTIONS, ARRAY_COUNT(OPTIONS), config, why) != 0)
         return -1;
     /* A drill must not take the real front-end's port 80, so only flags can turn on HTTPS. */

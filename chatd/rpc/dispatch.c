@@ -5,6 +5,7 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
+#include "chatd/rpc/ignored.h"
 #include "chatd/rpc/rpc_impl.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
@@ -89,6 +90,7 @@ void dispatch_line(struct session *session, struct slice line, op_finder find)
     op.id.name = row->name;
     struct args args = args_of(&op, row->fields);
     args_must(&args, &op);
+    ignored_refuse_write(row, &args);
     if (args_failed(&args))
         refuse(session, line, op.id, &args.fault);
     else if (!session->open && !(row->flags & OP_HELLO))

@@ -1,13 +1,17 @@
-/* chatd/rpc/ignored.h -- names a request's unknown fields in its response, so that the author of an
- * application notices a misspelled one.
+/* chatd/rpc/ignored.h -- a request's unknown fields. A write is refused, because the field may be a
+ * misspelled guard. A read of a namespace succeeds, and names them in its response.
  *
- * This is automatic for OP_NAMESPACE rows with `run`. A `start` handler calls both functions.
+ * Both are automatic, except that a `start` handler of a read calls ignored_find and ignored_write.
  * Thread: any. Tests: unknown_test. */
 #ifndef CHATD_RPC_IGNORED_H_
 #define CHATD_RPC_IGNORED_H_
 
 #include "chatd/proto/args.h"
 #include "chatd/proto/out.h"
+#include "chatd/rpc/ops.h"
+
+/* Fail `args` if `row` writes and one of them is unknown. A null counts as absent. */
+void ignored_refuse_write(const struct op_row *row, struct args *args);
 
 /* Write the names as a JSON array to the empty buffer `names`, which the caller frees. If there are
  * none, nothing is allocated. The list is cut to 16 names of 64 bytes. */

@@ -165,7 +165,7 @@ void openapi_write(struct buf *out, const struct op_row rows[], size_t count)
         add_fields(request, COMMON_FIELDS);
         put_member(out, row->name, ".request", request);
         json_t *response = schema_of_object(row->answers, NULL, row->answer);
-        if (row->flags & OP_NAMESPACE) add_fields(response, IGNORED_FIELDS);
+        if (op_names_ignored(row)) add_fields(response, IGNORED_FIELDS);
         put_member(out, row->name, ".response", response);
     }
     const struct op_object *objects = op_objects(&count);

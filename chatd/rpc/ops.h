@@ -84,6 +84,12 @@ static inline bool op_is_route(const struct op_row *row)
     return row->name[0] == '/';
 }
 
+/* Whether the response lists the request's unknown fields (ignored.h). */
+static inline bool op_names_ignored(const struct op_row *row)
+{
+    return row->flags & OP_NAMESPACE && row->guards & GUARD_READ_ONLY;
+}
+
 /* A type of object in answers and pushes. "push" and "error" are objects too. */
 struct op_object {
     const char *name;

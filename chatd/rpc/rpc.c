@@ -52,6 +52,7 @@ int rpc_parse(struct rpc_impl *impl, const char *name, struct slice line)
     impl->op = op;
     impl->args = args_of(&impl->op, rpc->op->fields);
     args_must(&impl->args, &impl->op);
+    if (op_is_route(rpc->op)) ignored_refuse_write(rpc->op, &impl->args);
     args_validate(&impl->args);
     if (args_failed(&impl->args)) return rpc_refuse(rpc, impl->args.fault);
     return rpc->op->precheck != NULL ? rpc->op->precheck(rpc) : 0;
@@ -65,7 +66,7 @@ static void finish(struct rpc_impl *impl, int err)
     audit_end(impl->audit, refused ? ERR_REJECTED : err, NULL, NULL);
     if (err == 0) {
         struct buf ignored = {0};
-        if (impl->rpc.op->flags & OP_NAMESPACE) ignored_find(&impl->args, &ignored);
+        if (op_names_ignored(impl->rpc.op)) ignored_find(&impl->args, &ignored);
         ignored_write(&ignored, &impl->reply);
         buf_free(&ignored);
         out_object_end(&impl->reply);

@@ -11,7 +11,6 @@
 
 #include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
-#include "chatd/rpc/ignored.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/streams/fields.h"
 #include "chatd/streams/op_history.h"
@@ -24,7 +23,6 @@ enum { APPENDING_BYTES_MAX = CLIENT_QUEUE_BYTES_MAX / 4 };
 
 struct append {
     struct call call;
-    struct buf ignored;
     struct stream_use use;
     struct client_txn request;
     struct app_append parts;
@@ -39,7 +37,6 @@ struct append {
 static void append_free(struct append *append)
 {
     buf_free(&append->bytes);
-    buf_free(&append->ignored);
     free(append->keys);
     free(append);
 }
@@ -121,7 +118,6 @@ static void acknowledge(struct append *append, const struct outcome *outcome)
     out_key_uint(&ok, "first", outcome->first);
     out_key_uint(&ok, "last", outcome->last);
     if (outcome->duplicate) out_key_bool(&ok, "duplicate", true);
-    ignored_write(&append->ignored, &ok);
     out_key_uint(&ok, "epoch", client_epoch(append->call.worker->client));
     out_object_end(&ok);
     call_ok(&append->call, &ok);
@@ -360,7 +356,6 @@ static void op_append(struct session *session, struct op *op, struct args *args)
     append->use.tenant = tenant_retain(tenant);
     tenant->appending_bytes += append->held_bytes;
     call_begin(&append->call, session, op->id);
-    ignored_find(args, &append->ignored);
     call_holds(&append->call, append->held_bytes);
     call_check_history(&append->call, parts.stream, epoch, parts.expect, position_checked);
 }

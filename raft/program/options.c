@@ -293,17 +293,37 @@ static bool is_service_link(const char *entry)
     return false;
 }
 
-/* This is not an error, because other tools use such names too. */
-void options_environment_warn(const char *program, const struct option options[], size_t count)
+/* Without one of these, a daemon would run without encryption or authentication. */
+static bool is_key_or_certificate(const struct option *option)
 {
+    const char *dash = strrchr(option->name, '-'), *last = dash != NULL ? dash + 1 : option->name;
+    return strcmp(last, "key") == 0 || strcmp(last, "cert") == 0 || strcmp(last, "ca") == 0;
+}
+
+int options_environment_check(const char *program, int argc, char **argv,
+                              const struct option options[], size_t count,
+                              char why[OPTIONS_WHY_BYTES])
+{
+    const struct reading reading = {.options = options, .count = count};
     for (char **entry = environ; entry != NULL && *entry != NULL; entry++) {
         struct slice name = variable_name(program, *entry);
-        if (name.len == 0 || is_setting(option_find(options, count, name))) continue;
-        if (is_service_link(*entry)) continue;
-        fprintf(stderr,
-                "%s: warning: ignoring the environment variable %.*s, which is not a setting\n",
-                program, (int)strcspn(*entry, "="), *entry);
+        if (name.len == 0) continue;
+        const struct option *option = option_find(options, count, name);
+        char *value = options_variable_value(strchr(*entry, '=') + 1);
+        const char *fault = NULL;
+        if (!is_setting(option))
+            fault =
+                is_service_link(*entry) ? NULL : "not a setting: correct or unset it (see --help)";
+        else if (value[0] == '\0' && is_key_or_certificate(option) &&
+                 !has_flag(&reading, option, argc, argv))
+            fault = "empty: give it a value, or unset it";
+        free(value);
+        if (fault == NULL) continue;
+        snprintf(why, OPTIONS_WHY_BYTES, "environment variable %.*s is %s",
+                 (int)strcspn(*entry, "="), *entry, fault);
+        return -1;
     }
+    return 0;
 }
 
 int options_flags(int argc, char **argv, const struct option options[], size_t count, void *config,

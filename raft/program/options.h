@@ -34,8 +34,11 @@ MUST_CHECK int options_environment(const char *program, int argc, char **argv,
                                    char why[OPTIONS_WHY_BYTES]);
 /* A variable's value without the white space and quotes around it; "" for NULL. Free the result. */
 char *options_variable_value(const char *raw);
-/* Warn on stderr about each variable PROGRAM_NAME that is not a setting. */
-void options_environment_warn(const char *program, const struct option options[], size_t count);
+/* For a daemon: refuse a variable PROGRAM_NAME that is not a setting, or an empty one for a key or
+ * a certificate. -1 as above. */
+MUST_CHECK int options_environment_check(const char *program, int argc, char **argv,
+                                         const struct option options[], size_t count,
+                                         char why[OPTIONS_WHY_BYTES]);
 /* Read argv[1 .. argc), "--name VALUE" or "--name=VALUE". -1 as above. */
 MUST_CHECK int options_flags(int argc, char **argv, const struct option options[], size_t count,
                              void *config, char why[OPTIONS_WHY_BYTES]);

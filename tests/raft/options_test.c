@@ -127,18 +127,34 @@ Test(options, a_variable_is_not_read_if_its_flag_is_given)
     cr_expect(config.names[0] == '\0' && config.nodes_count == 1);
 }
 
-Test(options, only_variables_that_kubernetes_did_not_set_cause_a_warning,
-     .init = cr_redirect_stderr)
+Test(options, an_unknown_variable_is_an_error_unless_kubernetes_set_it)
 {
+    char fault[OPTIONS_WHY_BYTES];
     setenv("IT_PORT", "tcp://192.0.2.1:80", 1);
     setenv("IT_SERVICE_HOST", "192.0.2.1", 1);
     setenv("IT_0_SERVICE_PORT_HTTP", "80", 1);
     setenv("IT_OPS_PORT_80_TCP_ADDR", "192.0.2.1", 1);
+    cr_expect_eq(options_environment_check("it", 0, NULL, OPTIONS, ARRAY_COUNT(OPTIONS), fault), 0);
     setenv("IT_NUMBR", "1", 1);
-    options_environment_warn("it", OPTIONS, ARRAY_COUNT(OPTIONS));
-    fflush(stderr);
-    cr_expect_stderr_eq_str(
-        "it: warning: ignoring the environment variable IT_NUMBR, which is not a setting\n");
+    cr_assert_eq(options_environment_check("it", 0, NULL, OPTIONS, ARRAY_COUNT(OPTIONS), fault),
+                 -1);
+    cr_expect_not_null(strstr(fault, "IT_NUMBR is not a setting"), "%s", fault);
+}
+
+Test(options, an_empty_variable_for_a_key_or_certificate_is_an_error_unless_a_flag_sets_it)
+{
+    static const struct option FILES[] = {{"data-key", "FILE", "", set_name},
+                                          {"cluster-cert", "FILE", "", set_name},
+                                          {"name", "NAME", "", set_name}};
+    char fault[OPTIONS_WHY_BYTES], program[] = "it", flag[] = "--cluster-cert=a";
+    char *argv[] = {program, flag};
+    setenv("IT_NAME", "", 1);
+    setenv("IT_CLUSTER_CERT", "\"\"", 1);
+    cr_expect_eq(options_environment_check("it", 2, argv, FILES, 3, fault), 0, "%s", fault);
+    cr_expect_eq(options_environment_check("it", 1, argv, FILES, 3, fault), -1);
+    setenv("IT_DATA_KEY", "", 1);
+    cr_assert_eq(options_environment_check("it", 2, argv, FILES, 3, fault), -1);
+    cr_expect_not_null(strstr(fault, "IT_DATA_KEY is empty"), "%s", fault);
 }
 
 Test(options, empty_and_unrelated_variables_change_nothing)

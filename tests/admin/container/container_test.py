@@ -357,7 +357,7 @@ class Kubernetes(Case):
         running["logd-0"].remove()
         person.send_and_read_all()
         for log in self.work.glob("*.log"):
-            self.assertNotRegex(log.read_text(), "ignoring the environment|readable by all users")
+            self.assertNotRegex(log.read_text(), "readable by all users")
 
 
 if __name__ == "__main__":

@@ -122,13 +122,48 @@ Test(unknown, an_early_connection_gets_all_features)
 
 /* ---- unknown fields ---- */
 
-Test(unknown, every_stream_operation_names_the_fields_that_it_ignored)
+static void expect_refused(int status, const char *name)
+{
+    char *text = json_dumps(browser.body, 0);
+    cr_expect(status == 422 && strstr(text, "expected is not a field") != NULL, "%s: %s", name,
+              text);
+    free(text);
+}
+
+Test(unknown, every_write_refuses_an_unknown_field)
+{
+    size_t count;
+    const struct op_row *rows = op_rows(&count);
+    for (const struct op_row *row = rows; row < rows + count; row++) {
+        char body[4096];
+        if (row->flags & OP_WEBSOCKET || row->guards & GUARD_READ_ONLY) continue;
+        snprintf(body, sizeof(body), "{\"expected\":0%s%s", row->example[1] == '}' ? "" : ",",
+                 row->example + 1);
+        expect_refused(request(row->flags & OP_NAMESPACE ? namespace : user, row->name, body),
+                       row->name);
+    }
+    expect_refused(post(&browser, 1, "login", "{\"expected\":0}"), "login");
+    cr_assert_eq(request(namespace, "stream.list", "{}"), 200);
+    cr_expect_eq(json_array_size(json_object_get(browser.body, "streams")), 0);
+}
+
+Test(unknown, a_write_accepts_common_fields_nulls_and_any_body)
+{
+    cr_expect_eq(request(user, "send",
+                         "{\"c\":\"d/alice/alice\",\"key\":\"k\",\"k\":\"msg\",\"b\":{\"mine\":1},"
+                         "\"must\":[\"key\"],\"if_epoch\":1,\"later\":null}"),
+                 200);
+}
+
+Test(unknown, every_stream_read_names_the_fields_that_it_ignored)
 {
     size_t count;
     const struct op_row *rows = op_rows(&count);
     for (const struct op_row *row = rows; row < rows + count; row++) {
         char body[1024];
-        if (!(row->flags & OP_NAMESPACE)) continue;
+        if (strcmp(row->name, "stream.append") == 0) /* The reads need its records. */
+            cr_assert_eq(request(namespace, row->name, row->example), 200);
+        if (!op_names_ignored(row)) continue;
         snprintf(body, sizeof(body), "{\"expected\":0,\"if_epoch\":1,\"must\":[]%s%s",
                  row->example[1] == '}' ? "" : ",", row->example + 1);
         cr_assert_eq(request(namespace, row->name, body), 200, "%s", row->name);
