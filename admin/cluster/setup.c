@@ -239,7 +239,7 @@ static int write_settings(const struct setup *setup, unsigned i)
                         "[chatd]\nlisten = %s:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
                         "cluster-cert = %s/chat%u.pem\ncluster-ca = %s/ca.pem\n"
                         "web = %s\nindex = /var/cache/parley/search\n"
-                        "data-key = " KEY_FILE_DEFAULT "\nrestrict-key = *\n%s%s%s",
+                        "data-key = " KEY_FILE_DEFAULT "\n%s%s%s",
                         any, CHATD_PORT, CHATD_OPS_PORT, setup->seeds, ETC, i, ETC, web,
                         public_host[0] == '\0' ? "" : "origin = https://", public_host,
                         public_host[0] == '\0' ? "" : "\n");

@@ -25,7 +25,7 @@ struct auth {
     struct key keys[AUTH_KEYS_MAX];
     size_t keys_count;
     char *issuer;   /* Owned. NULL accepts any. */
-    char *audience; /* Likewise. */
+    char *audience; /* Owned. NULL accepts only tokens without one. */
 };
 
 /* ---- configuration ---- */
@@ -188,6 +188,9 @@ static const char *check_claims(const struct auth *auth, const json_t *claims, s
     if (!id_valid(user)) return "the token's sub claim is not a valid user id";
     if (auth->issuer != NULL && !json_is_text(json_object_get(claims, "iss"), auth->issuer))
         return "the token is from another issuer";
+    /* RFC 7519, section 4.1.3: a recipient that is not named in `aud` must reject the token. */
+    if (auth->audience == NULL && aud != NULL)
+        return "the token has an aud claim, but this server has no audience setting";
     if (auth->audience != NULL && !json_is_text(aud, auth->audience) &&
         !json_contains(aud, auth->audience))
         return "the token is for another audience";

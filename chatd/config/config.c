@@ -304,6 +304,14 @@ static int set_restrict_key(void *arg, const char *value, const char **why)
     return config_text(&config->restricted[config->restricted_count++], value, why);
 }
 
+static int set_unrestricted_key(void *arg, const char *value, const char **why)
+{
+    struct front_config *config = arg;
+    *why = "at most 64 key ids are allowed";
+    if (config->unrestricted_count == CONFIG_LIST_MAX) return -1;
+    return config_text(&config->unrestricted[config->unrestricted_count++], value, why);
+}
+
 static int set_mail_login(void *arg, const char *value, const char **why)
 {
     char **login = &((struct front_config *)arg)->mail.login;
@@ -512,10 +520,12 @@ static const struct option OPTIONS[] = {
      "verify tokens with the key in FILE; ALG is HS256, RS256 or ES256, and the key id KID may be "
      "empty; repeatable (default: accept no tokens)",
      set_key},
-    {"restrict-key", "KID ...",
-     "do not let tokens signed with key KID act as a Parley account or a bot; * means all keys; "
+    {"unrestricted-key", "KID ...",
+     "let tokens signed with key KID act as any Parley account or bot; * means all keys; "
      "repeatable",
-     set_restrict_key},
+     set_unrestricted_key},
+    {"restrict-key", "KID ...",
+     "exempt key KID from unrestricted-key; * means all keys; repeatable", set_restrict_key},
     {"issuer", "TEXT", "accept only tokens with this iss claim", set_issuer},
     {"audience", "TEXT", "accept only tokens with this aud claim", set_audience},
     {.help = "Email and push notifications"},
@@ -695,16 +705,30 @@ static bool same_address(const struct env_address *a, const struct env_address *
     return a->port == b->port && strcmp(a->host, b->host) == 0;
 }
 
-/* A mistyped id would leave its key unrestricted, so it is an error. NULL: all were found. */
+/* Returns false if one of `ids` matches no key. */
+static bool mark_keys(struct front_config *config, char *const ids[], size_t count, bool restricted)
+{
+    for (size_t i = 0; i < count; i++) {
+        bool all = strcmp(ids[i], "*") == 0, found = all;
+        for (struct auth_key *key = config->keys; key < config->keys + config->keys_count; key++) {
+            if (!all && (key->kid == NULL || strcmp(key->kid, ids[i]) != 0)) continue;
+            key->restricted = restricted;
+            found = true;
+        }
+        if (!found) return false;
+    }
+    return true;
+}
+
+/* Returns the error, or NULL. */
 static const char *restrict_keys(struct front_config *config)
 {
-    for (size_t i = 0; i < config->restricted_count; i++) {
-        bool all = strcmp(config->restricted[i], "*") == 0, found = all;
-        for (struct auth_key *key = config->keys; key < config->keys + config->keys_count; key++)
-            if (all || (key->kid != NULL && strcmp(key->kid, config->restricted[i]) == 0))
-                found = key->restricted = true;
-        if (!found) return "restrict-key matches no key: give the KID of a key, or * for all";
-    }
+    for (size_t i = 0; i < config->keys_count; i++)
+        config->keys[i].restricted = true;
+    if (!mark_keys(config, config->unrestricted, config->unrestricted_count, false))
+        return "unrestricted-key matches no key: give the KID of a key, or * for all";
+    if (!mark_keys(config, config->restricted, config->restricted_count, true))
+        return "restrict-key matches no key: give the KID of a key, or * for all";
     return NULL;
 }
 
@@ -918,6 +942,7 @@ void front_config_free(struct front_config *config)
     free(config->issuer);
     free(config->audience);
     config_list_free(config->restricted, &config->restricted_count);
+    config_list_free(config->unrestricted, &config->unrestricted_count);
     bucket_free(&config->files.bucket);
     outbound_proxy_free(&config->outbound);
     free(config->web);

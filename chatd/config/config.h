@@ -64,8 +64,8 @@ struct front_config {
     uint64_t stop_delay_s;
     struct auth_key keys[AUTH_KEYS_MAX]; /* Owned. */
     size_t keys_count;
-    char *restricted[CONFIG_LIST_MAX]; /* Ids of keys that are restricted, or "*". */
-    size_t restricted_count;
+    char *restricted[CONFIG_LIST_MAX], *unrestricted[CONFIG_LIST_MAX]; /* Ids of keys, or "*". */
+    size_t restricted_count, unrestricted_count;
     char *issuer, *audience; /* Owned; NULL: not checked. */
     struct front_mail mail;
     struct front_apps apps;

@@ -110,7 +110,7 @@ void step_install(const struct scene *scene)
             "for file in secret backup.key; do head -c 32 /dev/urandom | base64 >$file; done");
     set_up(site);
     if (scene->earlier) { /* A later step turns these settings on. */
-        site_do(site, "sed -i -E 's/^(cluster-|data-key|index|restrict-key)/# &/' machine-*/*.ini");
+        site_do(site, "sed -i -E 's/^(cluster-|data-key|index)/# &/' machine-*/*.ini");
         for (unsigned machine = 1; machine <= STEP_FRONTS; machine++)
             site_install(site, machine, BUILD_EARLIER);
     }

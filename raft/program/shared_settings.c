@@ -46,6 +46,7 @@ const struct shared_setting SHARED_SETTINGS[] = {
     {"ldap-guests", .flags = SHARED_CHATD, .parent = "ldap-url"},
     {"ldap-sync-interval", .flags = SHARED_CHATD, .parent = "ldap-url"},
     {"key", .flags = SHARED_CHATD | SHARED_LIST | SHARED_PATH_THIRD},
+    {"unrestricted-key", .flags = SHARED_CHATD | SHARED_LIST, .parent = "key"},
     {"restrict-key", .flags = SHARED_CHATD | SHARED_LIST, .parent = "key"},
     {"issuer", .flags = SHARED_CHATD, .parent = "key"},
     {"audience", .flags = SHARED_CHATD, .parent = "key"},

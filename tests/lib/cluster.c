@@ -199,6 +199,7 @@ void cluster_restart_chatd_with(const struct cluster *cluster, unsigned j, const
                  i == 1 ? "" : ",", cluster->port + i);
     snprintf(args, sizeof(args),
              "--listen 127.0.0.1:%u --ops 127.0.0.1:%u --nodes %s --key 'HS256::%s/secret' "
+             "--unrestricted-key '*' "
              "--web '%s' %s",
              cluster_front(cluster, j), cluster->port + 1100 + j, nodes, dir, web_folder(),
              options);

@@ -236,8 +236,7 @@ export class Cluster {
         return [
             ...['--listen', this.address(1000 + n), '--ops', this.address(1100 + n)],
             ...['--nodes', this.nodeAddresses, '--key', `HS256::${this.path('secret')}`],
-            ...['--allow-network', '127.0.0.0/8', '--allow-user-network', '127.0.0.0/8'],
-            ...['--origin', this.origin(1), '--workers', 1],
+            ...['--allow-network', '127.0.0.0/8', '--origin', this.origin(1), '--workers', 1],
         ];
     }
 
@@ -246,7 +245,9 @@ export class Cluster {
         assert.ok(!this.running().includes(name), `${name} is already running`);
         const log = fs.openSync(this.path(`${name}.log`), 'a');
         const args = [...this.argumentsOf(name), ...options];
-        const settings = { stdio: ['ignore', log, log], env: { ...process.env, ...env } };
+        // These are variables because the previous release would refuse them as flags.
+        const chatd = { CHATD_ALLOW_USER_NETWORK: '127.0.0.0/8', CHATD_UNRESTRICTED_KEY: '*' };
+        const settings = { stdio: ['ignore', log, log], env: { ...process.env, ...chatd, ...env } };
         const child = spawn(path.join(build, name.split('-')[0]), args, settings);
         fs.closeSync(log);
         assert.ok(child.pid, `cannot start ${child.spawnfile}`);

@@ -28,7 +28,7 @@ class Rotation(ClusterCase):
             Path(key).write_text(secrets.token_hex(32))
         self.cluster.start(1)
         self.cluster.init(at(1))
-        self.configure("removed replaced restricted kept")
+        self.configure("removed replaced restricted kept", "unrestricted-key = restricted")
         front = self.cluster.front(1, config=Path("chatd.ini").absolute())
         account = cli("user", "add", "Ann", "--url", "https://a.example", "--nodes", at(1), "--json").ok().json["user"]
         removed, replaced = self.connect("bob", "removed"), self.connect("cy", "replaced")
@@ -38,7 +38,7 @@ class Rotation(ClusterCase):
         renewed.do("auth", tok=user.token)
 
         Path("replaced").write_text(secrets.token_hex(32))
-        self.configure("kept restricted replaced", "restrict-key = restricted")
+        self.configure("kept restricted replaced")
         front.reload()
         self.assert_cut_off(*removed, BAD_TOKEN)
         self.assert_cut_off(*replaced, BAD_TOKEN)

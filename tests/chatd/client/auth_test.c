@@ -264,6 +264,14 @@ Test(auth, issuer_and_audience_are_checked_when_configured)
     cr_expect_eq(verify_grants(VALID ",\"aud\":\"chat\""), ERR_PERM);
 }
 
+Test(auth, a_token_for_another_service_is_refused_by_default)
+{
+    with_secret(NULL, NULL, NULL);
+    cr_expect_eq(verify_grants(VALID ",\"iss\":\"any\""), 0);
+    cr_expect_eq(verify_grants(VALID ",\"aud\":\"payroll-app\""), ERR_PERM);
+    cr_expect_eq(verify_grants(VALID ",\"aud\":[\"payroll-app\"]"), ERR_PERM);
+}
+
 Test(auth, public_keys_verify_their_own_algorithm)
 {
     struct auth_key keys[2] = {{"RS256", "r", {NULL, 0}, false}, {"ES256", "e", {NULL, 0}, false}};

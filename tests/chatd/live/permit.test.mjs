@@ -226,7 +226,7 @@ test('reset links end when the account is secured', LIMIT, async () => {
     assert.ok(!(await usable(code)), 'after its maker was deactivated');
 });
 
-test('a token cannot take over an account, nor a restricted key name one', LIMIT, async () => {
+test('a token cannot take over an account, nor name one by default', LIMIT, async () => {
     const tina = await account('tina');
     const forged = cluster.user(tina.id);
     const change = { old: PASSWORD, new: 'battery staple' };
@@ -235,7 +235,7 @@ test('a token cannot take over an account, nor a restricted key name one', LIMIT
 
     const { user: bot } = JSON.parse(await cluster.parley('bot', 'add', 'Helper', '--json'));
     await cluster.end('chatd-2', 'SIGTERM');
-    await cluster.startFront(2, ['--restrict-key', '*']);
+    await cluster.startFront(2, [], { env: { CHATD_UNRESTRICTED_KEY: '' } });
     const refusal = async (id) => (await visit(cluster.token(id), 'd', 2)).err?.code;
     assert.deepEqual([await refusal(tina.id), await refusal(bot)], [401, 401]);
     assert.equal(await refusal('outsider'), undefined);

@@ -66,7 +66,6 @@ def complete_settings() -> None:
     """Create the settings that this machine lacks, and make sure that the daemons cannot change any."""
     with scratch_folder("template") as draft:
         run("parley", "setup", "127.0.0.1", "--dir", draft / "all")
-        change(draft / "all/1/chatd.ini", {"restrict-key": []})  # This would override the stored setting.
         for name in "data.key", "parley.ini", "chatd.ini", "logd.ini":
             if not (ETC / name).exists():
                 write(ETC / name, read(draft / "all/1" / name), for_daemons=name != "parley.ini")
