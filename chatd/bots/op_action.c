@@ -16,8 +16,6 @@
 
 enum {
     QUEUED_MAX = 128, /* The most clicks and commands that one user can have running or queued. */
-    ACTION_ID_BYTES_MAX = 520, /* Fits Slack's block_id and action_id together. */
-    ACTION_VALUE_BYTES_MAX = 8000,
     FIRST_PAUSE_MS = 20,
     LONGEST_PAUSE_MS = 500,
     WAIT_MS = 5000,

@@ -9,7 +9,7 @@
 #include "chatd/proto/secret.h"
 #include "chatd/slack/convert.h"
 
-enum { LABEL_BYTES_MAX = 1200, ID_PART_BYTES_MAX = 255, VALUE_TEXT_BYTES_MAX = 8000 };
+enum { LABEL_BYTES_MAX = 1200, ID_PART_BYTES_MAX = 255 };
 
 struct extraction {
     struct slack_controls *controls;
@@ -42,7 +42,7 @@ static json_t *label_of(const json_t *text, const char *otherwise)
 
 static json_t *choice_of(struct slack_controls *controls, const json_t *from, const char *label_key)
 {
-    controls->too_large |= json_member_slice(from, "value").len > VALUE_TEXT_BYTES_MAX;
+    controls->too_large |= json_member_slice(from, "value").len > ACTION_VALUE_BYTES_MAX;
     return json_pack("{s:o, s:s}", "label", label_of(json_object_get(from, label_key), "\u2026"),
                      "value", json_member_text(from, "value"));
 }

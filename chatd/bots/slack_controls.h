@@ -11,9 +11,8 @@
 
 #include <jansson.h>
 
+#include "chatd/messages/actions.h"
 #include "log/base/codec.h"
-
-enum { ACTIONS_MAX = 100 }; /* In one message. */
 
 struct slack_controls {
     json_t *actions;  /* NULL if there are none. */

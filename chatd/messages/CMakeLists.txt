@@ -1,4 +1,5 @@
 target_sources(parley_chat PRIVATE
+  actions.c
   attach.c
   fetch.c
   fold.c

@@ -3,6 +3,7 @@
  * A send is one event, one transaction and one outcome that never changes. send.h lists the steps
  * that follow, and permissions.c says who may send what. */
 #include "chatd/chat/reactions.h"
+#include "chatd/messages/actions.h"
 #include "chatd/messages/send_prepare.h"
 
 enum {
@@ -80,6 +81,8 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     /* `broadcast` is ignored without `th`. */
     bool broadcast = kind != EVENT_NONE && arg_flag(args, "broadcast") && arg_given(args, "th");
     if (kind == EVENT_REACT || kind == EVENT_PIN) check_toggle(kind, roster != 0, op, args);
+    if ((kind == EVENT_MSG || kind == EVENT_EDIT) && id_is_bot(session_user(session)))
+        actions_validate(args);
 
     struct mentions mentions = {0};
     struct buf payload = {0};

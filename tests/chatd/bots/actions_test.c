@@ -171,7 +171,8 @@ Test(actions, only_what_the_message_offers_now_can_be_clicked)
     expect_err(&bob, 5, 409, "VER");
     press(&bob, "env", "", "k");
     expect_err(&bob, 5, 409, "VER");
-    (void)post(&bot, "edit", "\"b\":{\"actions\":[{\"id\":\"ok\",\"value\":\"42\"}]}");
+    (void)post(&bot, "edit",
+               "\"b\":{\"actions\":[{\"id\":\"ok\",\"label\":\"Y\",\"value\":\"42\"}]}");
     press(&bob, "ok", "41", "k");
     expect_err(&bob, 5, 409, "VER");
     (void)post(&bot, "del", "\"b\":{}");
@@ -180,6 +181,41 @@ Test(actions, only_what_the_message_offers_now_can_be_clicked)
     message = post(&alice, "msg", "\"b\":" BUTTONS);
     press(&bob, "ok", "41", "k");
     expect_err(&bob, 5, 422, "FIELD");
+}
+
+/* Takes `actions`. */
+static void expect_invalid(json_t *actions, const char *field)
+{
+    char *text = json_dumps(actions, JSON_COMPACT);
+    json_decref(actions);
+    for (int edit = 0; edit <= 1; edit++) {
+        say(&bot,
+            "{\"i\":3,\"send\":{\"c\":\"%s\",\"key\":\"bad\",\"k\":\"%s\",\"re\":%d,"
+            "\"b\":{\"actions\":%s}}}",
+            group, edit ? "edit" : "msg", message, text);
+        json_t *tree = answer(&bot, 3);
+        cr_expect_eq(member(tree, "err", "code"), 422, "%s", field);
+        cr_expect_not_null(strstr(text_in(tree, "err", "msg"), field), "%s", field);
+        json_decref(tree);
+    }
+    free(text);
+}
+
+Test(actions, a_bot_cannot_send_a_button_that_nobody_could_click)
+{
+    json_t *many = json_array();
+    for (int i = 0; i <= 100; i++)
+        json_array_append_new(many, json_pack("{s:s, s:s}", "id", "a", "label", "A"));
+    expect_invalid(many, "b.actions must");
+    expect_invalid(json_object(), "b.actions must");
+    expect_invalid(json_pack("[{s:s}]", "label", "A"), "b.actions[0].id must");
+    expect_invalid(json_pack("[{s:s}]", "id", "a"), "b.actions[0].label must");
+    expect_invalid(json_pack("[{s:s, s:s, s:i}]", "id", "a", "label", "A", "value", 41),
+                   "b.actions[0].value must");
+    expect_invalid(json_pack("[{s:s, s:s, s:[{s:s, s:o}]}]", "id", "a", "label", "A", "options",
+                             "label", "B", "value", json_sprintf("%08001d", 0)),
+                   "b.actions[0].options[0].value must");
+    (void)post(&alice, "msg", "\"b\":{\"actions\":7}"); /* Only a bot's message has buttons. */
 }
 
 Test(actions, a_click_needs_the_current_right_to_react)
