@@ -283,6 +283,7 @@ static int config_whole(struct config *config, char why[OPTIONS_WHY_BYTES])
     }
     if (config->listen_client.port == 0) config->listen_client = config->client;
     if (config->listen_peer.port == 0) config->listen_peer = config->peer;
+    config->own_only = config->tls.mode == TLS_BY_CERT && config->tls.cert[0] == '\0';
     const struct env_address *client = &config->listen_client, *peer = &config->listen_peer;
     if (!same_address(&config->client, &config->peer) && !same_address(client, peer) &&
         !same_address(client, &config->ops) && !same_address(peer, &config->ops))

@@ -19,6 +19,7 @@ struct config {
     struct env_address ops; /* Port 0: none. */
     char zone[ZONE_BYTES];
     struct tls_settings tls;
+    bool own_only; /* No TLS setting is given, so only our user's local processes may connect. */
     char data_key[512]; /* The key file for encryption at rest; empty if there is none. */
     struct s3_settings cold;
     uint64_t memory_bytes;

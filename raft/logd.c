@@ -13,6 +13,7 @@
 #include "log/env/env_uv.h"
 #include "log/env/env_uv_heap.h"
 #include "raft/config.h"
+#include "raft/http/network.h"
 #include "raft/node/folder_keys.h"
 #include "raft/node/node.h"
 #include "raft/node/status.h"
@@ -181,10 +182,23 @@ static void raise_files_limit(void)
     (void)setrlimit(RLIMIT_NOFILE, &limit);
 }
 
+static int daemon_trust_only_own(struct daemon *daemon)
+{
+    const char *client = daemon->config.listen_client.host, *peer = daemon->config.listen_peer.host;
+    env_uv_trust_only_own(daemon->uv);
+    if (host_is_loopback(client) && host_is_loopback(peer)) return 0;
+    snprintf(daemon->why, sizeof(daemon->why),
+             "listening on %s requires cluster-cert and cluster-ca. To let anyone who can reach "
+             "this node read and change all data, set cluster-tls = off instead",
+             host_is_loopback(client) ? peer : client);
+    return ERR_INVAL;
+}
+
 /* 0 or an ERR_*, with why. */
 static int daemon_read_keys(struct daemon *daemon)
 {
     const struct config *config = &daemon->config;
+    if (config->own_only && daemon_trust_only_own(daemon) != 0) return ERR_INVAL;
     int rv = tls_keys_open(&config->tls, CERT_NODE, (unsigned)config->node,
                            env_wall_ms(env_uv_env(daemon->uv)), &daemon->keys, daemon->why);
     if (rv != 0) return cert_start_error(rv);

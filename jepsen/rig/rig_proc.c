@@ -69,6 +69,7 @@ static void args_logd(const struct rig *rig, unsigned who, const char *folder, u
     arg_address(args, "--client", rig_port(rig, who, RIG_PORT_CLIENT + ports));
     arg_address(args, "--peer", rig_port(rig, who, RIG_PORT_PEER + ports));
     arg_address(args, "--ops", rig_port(rig, who, RIG_PORT_OPS + ports));
+    arg(args, "--cluster-tls=off"); /* Only the harness's own processes are on its network. */
     if (rig->data_keys) arg(args, "--data-key=%s/secret", rig->dir);
     arg_config(rig, who, args);
 }

@@ -110,7 +110,9 @@ void step_install(const struct scene *scene)
             "for file in secret backup.key; do head -c 32 /dev/urandom | base64 >$file; done");
     set_up(site);
     if (scene->earlier) { /* A later step turns these settings on. */
-        site_do(site, "sed -i -E 's/^(cluster-|data-key|index)/# &/' machine-*/*.ini");
+        site_do(site,
+                "sed -i -E -e 's/^(cluster-|data-key|index)/# &/' -e '$a cluster-tls = off' "
+                "machine-*/*.ini");
         for (unsigned machine = 1; machine <= STEP_FRONTS; machine++)
             site_install(site, machine, BUILD_EARLIER);
     }
@@ -159,7 +161,8 @@ static void upgrade_all(const struct scene *scene)
 static void encrypt_all(const struct scene *scene)
 {
     struct site *site = scene->site;
-    site_do(site, "sed -i -e 's/^# //' -e '$a cluster-tls = accept' machine-*/*.ini");
+    site_do(site,
+            "sed -i -e 's/^# //' -e 's/^cluster-tls = off/cluster-tls = accept/' machine-*/*.ini");
     build_change(site, 1, 3, BUILD_THIS);
     site_do(site, "sed -i '/^cluster-tls/d' machine-*/*.ini");
     build_change(site, 1, 3, BUILD_THIS);

@@ -234,6 +234,7 @@ static const struct env_ops env_uv_ops = {
     .conn_out = env_uv_conn_out,
     .conn_backlog = env_uv_conn_backlog,
     .conn_peer = env_uv_conn_peer,
+    .conn_certificate = env_uv_conn_certificate,
     .conn_looks_up = env_uv_conn_looks_up,
     .conn_hold = env_uv_conn_hold,
     .conn_close = env_uv_conn_close,

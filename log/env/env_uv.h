@@ -47,6 +47,8 @@ MUST_CHECK int env_uv_on_hup(struct env_uv *uv, void (*asked)(void *arg), void *
 /* The other end of this connection, which came to a listener, is a process of this machine that our
  * user started, or root. False when the system does not tell. */
 bool env_uv_conn_own(const struct env_conn *conn);
+/* From now on, env_conn_certificate reports a missing certificate for every other peer. */
+void env_uv_trust_only_own(struct env_uv *uv);
 
 /* Close everything: timers, tasks and work not done by now never call back; connections and
  * listeners still open are closed without a callback; waits for workers. All lanes must be

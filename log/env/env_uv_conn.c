@@ -286,6 +286,18 @@ bool env_uv_conn_own(const struct env_conn *conn)
     return uv_fileno((const uv_handle_t *)&conn->tcp, &fd) == 0 && env_uv_own(fd);
 }
 
+void env_uv_trust_only_own(struct env_uv *uv)
+{
+    uv->net.own_only = true;
+}
+
+bool env_uv_conn_certificate(struct env *env, struct env_conn *conn, const struct x509_st **out)
+{
+    if (!env_uv_of(env)->net.own_only || env_uv_conn_own(conn)) return false;
+    *out = NULL;
+    return true;
+}
+
 void env_uv_conn_close(struct env *env, struct env_conn *conn)
 {
     (void)env;

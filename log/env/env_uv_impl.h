@@ -91,6 +91,7 @@ struct env_uv_net {
     struct env_listener *listeners;
     uint8_t *read_buffer; /* ENV_UV_READ_BYTES; lent to one read at a time. */
     size_t handles_count; /* Sockets on the loop whose last callback is to come. */
+    bool own_only;        /* See env_uv_trust_only_own. */
 };
 
 struct env_uv {
@@ -162,6 +163,7 @@ void env_uv_conn_accept(struct env *env, struct env_conn *conn, const struct env
 struct buf *env_uv_conn_out(struct env *env, struct env_conn *conn);
 size_t env_uv_conn_backlog(struct env *env, struct env_conn *conn);
 const char *env_uv_conn_peer(struct env *env, struct env_conn *conn);
+bool env_uv_conn_certificate(struct env *env, struct env_conn *conn, const struct x509_st **out);
 bool env_uv_conn_looks_up(struct env *env, struct env_conn *conn);
 void env_uv_conn_hold(struct env *env, struct env_conn *conn, bool hold);
 void env_uv_conn_close(struct env *env, struct env_conn *conn);

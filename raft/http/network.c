@@ -56,3 +56,12 @@ int address_parse(struct slice text, struct network *out)
     memcpy(host, text.data, text.len);
     return strcspn(host, "/") == text.len ? network_parse(host, out) : -1;
 }
+
+bool host_is_loopback(const char *host)
+{
+    struct network address, ipv4, ipv6;
+    CHECK(network_parse("127.0.0.0/8", &ipv4) == 0 && network_parse("::1", &ipv6) == 0);
+    if (address_parse(slice_str(host), &address) != 0)
+        return slice_is_nocase(slice_str(host), "localhost");
+    return network_has(&ipv4, address.address) || network_has(&ipv6, address.address);
+}

@@ -22,6 +22,8 @@ MUST_CHECK int network_parse(const char *text, struct network *out);
 /* Parse an address as URLs and proxies write it: 192.0.2.1, 192.0.2.1:80, 2001:db8::1,
  * [2001:db8::1] or [2001:db8::1]:80. The port is ignored. Returns -1 for any other text. */
 MUST_CHECK int address_parse(struct slice text, struct network *out);
+/* Whether `host` is localhost or a loopback address, without brackets. No name is resolved. */
+bool host_is_loopback(const char *host);
 bool network_has(const struct network *network, const uint8_t address[16]);
 
 #endif /* RAFT_HTTP_NETWORK_H_ */

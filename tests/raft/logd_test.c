@@ -203,6 +203,18 @@ Test(logd, a_formed_folder_without_its_log_is_refused)
         "belongs to node 1");
 }
 
+Test(logd, another_address_than_loopback_needs_a_certificate_or_an_explicit_off)
+{
+    static const char NODE[] = "--node 1 --client 127.0.0.2:{0} --peer localhost:{1} --check --dir";
+    cr_expect_eq(logd("%s %s/a", NODE, dir.path), 0, "%s", said);
+    expect_refused(logd("%s %s/a --listen-client 0.0.0.0:{0}", NODE, dir.path),
+                   "0.0.0.0 requires cluster-cert");
+    expect_refused(logd("%s %s/a --listen-peer node1.example:{1}", NODE, dir.path),
+                   "node1.example requires cluster-cert");
+    cr_expect_eq(logd("%s %s/a --listen-client 0.0.0.0:{0} --cluster-tls off", NODE, dir.path), 0,
+                 "%s", said);
+}
+
 /* Its settings are read again, and those that are wrong change nothing. Its log is JSON here. */
 Test(logd, sighup_ends_nothing)
 {

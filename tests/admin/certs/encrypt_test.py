@@ -1,10 +1,12 @@
 """A cluster gets certificates under load, one process at a time, and then refuses clients with the
 wrong certificate or none."""
+import os
 import shutil
 import socket
+import unittest
 from pathlib import Path
 
-from kit import PORT, ClusterCase, Repeating, at, cli, main, watch
+from kit import BUILD, PORT, WORK, ClusterCase, Repeating, at, cli, main, watch
 
 NODES = at(1, 2, 3)
 
@@ -35,6 +37,19 @@ class Encrypt(ClusterCase):
             self.check_refusals()
             self.change_files()
             self.assertEqual(silent.recv(1), b"", "a silent peer is disconnected")
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root can switch to another user")
+    def test_by_default_a_node_without_a_certificate_serves_only_its_own_user(self):
+        WORK.chmod(0o755)
+        shutil.copy(BUILD / "parley", "parley")
+        status, nobody = ("status", "--nodes", at(1)), {"build": Path.cwd(), "user": 65534}
+        self.cluster.node(1)
+        self.cluster.init(at(1))
+        watch(*status).ok()
+        cli(*status, **nobody).want("another user", 3, "cluster-cert")
+        self.cluster.stop(1)
+        self.cluster.node(1, cluster_tls="off")
+        watch(*status, **nobody).ok()
 
     def switch_to(self, mode):
         for number in 1, 2, 3:
