@@ -124,7 +124,8 @@ Test(actions, one_process_of_the_bot_gets_a_click_once)
     cr_expect(take(&twin, "x"), "the response to the first request may have been lost");
     expect_ok(&bob, 5);
 
-    (void)post(&bot, "edit", "\"b\":{\"text\":\"Approved\",\"actions\":[{\"id\":\"undo\"}]}");
+    (void)post(&bot, "edit",
+               "\"b\":{\"text\":\"Approved\",\"actions\":[{\"id\":\"undo\",\"label\":\"Undo\"}]}");
     press(&bob, "ok", "41", "first");
     expect_ok(&bob, 5);
     press(&alice, "undo", "", "first");

@@ -61,7 +61,13 @@ static void start(struct talker *who, const char *op, const char *format, ...)
     va_end(args);
     for (char *at = fields; (at = strchr(at, '\'')) != NULL;)
         *at = '"';
-    say(who, "{\"i\":7,\"%s\":{\"c\":\"%s\"%s%s}}", op, chat, fields[0] != ' ' ? "," : "", fields);
+    bool has_chat =
+        strcmp(op, "chat.new") != 0 && !starts_with(op, "me.") && !starts_with(op, "keys.");
+    if (has_chat)
+        say(who, "{\"i\":7,\"%s\":{\"c\":\"%s\"%s%s}}", op, chat, fields[0] != ' ' ? "," : "",
+            fields);
+    else
+        say(who, "{\"i\":7,\"%s\":{%s}}", op, fields);
 }
 
 /* Returns "ok", or the error's name. */

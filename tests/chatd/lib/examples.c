@@ -191,9 +191,9 @@ static void post_button(json_t *args)
     free(out);
     json_t *sent =
         ask_ok(&approver, "send",
-               json_pack("{s:s, s:s, s:s, s:{s:[{s:O, s:O}]}}", "c", group, "key", "k", "k", "msg",
-                         "b", "actions", "id", json_object_get(args, "action"), "value",
-                         json_object_get(args, "value")));
+               json_pack("{s:s, s:s, s:s, s:{s:[{s:s, s:O, s:O}]}}", "c", group, "key", "k", "k",
+                         "msg", "b", "actions", "label", "Approve", "id",
+                         json_object_get(args, "action"), "value", json_object_get(args, "value")));
     json_object_set(args, "s", json_object_get(sent, "s"));
     json_decref(sent);
     ws_close(&approver.ws);

@@ -141,7 +141,8 @@ static void send_example(const struct op_row *row, const struct trial *trial, co
     const char *path = row->name + (op_is_route(row) ? strlen("/v1/") : 0);
     char own[sizeof(cookie)];
     json_t *fields = example(row);
-    if (trial->old != NULL) json_object_set_new(fields, "old", json_string(trial->old));
+    if (trial->old != NULL && has_field(row, "old"))
+        json_object_set_new(fields, "old", json_string(trial->old));
     char *body = json_dumps(fields, JSON_COMPACT);
     memcpy(own, cookie, sizeof(own));
     if (trial->by == BY_WRONG_COOKIE) memset(strchr(own, '.') + 1, 'A', 16);
@@ -254,16 +255,15 @@ Test(guards, a_muted_owner_reads_her_group_but_cannot_manage_it)
     static const char *const MANAGING[] = {"chat.kick",  "chat.ban",     "chat.unban",
                                            "chat.role",  "chat.archive", "chat.unarchive",
                                            "chat.delete"};
-    char body[256];
+    char body[256], to_bob[256];
     EXPECT("ok", "chat.new", "{\"key\":\"k\",\"users\":[\"bob\"]}");
-    snprintf(body, sizeof(body),
-             "{\"c\":\"%s\",\"users\":[\"bob\"],\"role\":\"reader\",\"user\":\"bob\"}",
-             said(&b, "c"));
+    snprintf(body, sizeof(body), "{\"c\":\"%s\"}", said(&b, "c"));
+    snprintf(to_bob, sizeof(to_bob), "{\"c\":\"%s\",\"user\":\"bob\"}", said(&b, "c"));
     mute();
     for (size_t i = 0; i < ARRAY_COUNT(MANAGING); i++)
         cr_expect_str_eq(ask(MANAGING[i], body), "MUTED", "%s", MANAGING[i]);
     EXPECT("ok", "hist", body);
-    EXPECT("ok", "chat.owner", body);
+    EXPECT("ok", "chat.owner", to_bob);
     EXPECT("ok", "chat.leave", body);
     PARLEY("audit --json --action chat");
     cr_expect_null(strstr(output, "chat."), "%s", output);

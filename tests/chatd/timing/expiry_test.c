@@ -173,7 +173,7 @@ Test(expiry, a_command_keeps_its_connections_while_it_waits_for_a_confirmation)
     char *output;
     must("ann#", "chat.new", "'key':'slow'");
     answer_pending = true;
-    int code = cluster_parley(&cluster, &output, "chat delete --yes %s", said(&response, "c"));
+    int code = cluster_parley(&cluster, &output, "chat delete %s", said(&response, "c"));
     cr_expect(code == 0 && !answer_pending, "%s", output);
     free(output);
 }

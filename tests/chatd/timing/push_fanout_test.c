@@ -356,13 +356,16 @@ static json_int_t post_draft(void)
 Test(push_fanout, a_large_user_group_notifies_only_its_members)
 {
     struct buf fields = {0};
-    buf_str(&fields, "'c':'$C','handle':'team','users':['bob#'");
+    buf_str(&fields, "'users':['bob#'");
     for (int i = 0; i < RECORD_TAGS_MAX; i++)
         buf_printf(&fields, ",'a%d'", i);
     buf_put(&fields, "]", 2);
     scene_make_admin("ann#");
-    must("ann#", "chat.add", (const char *)fields.data);
-    must("ann#", "usergroup.set", (const char *)fields.data);
+    char request[2048];
+    snprintf(request, sizeof(request), "'c':'$C',%s", (const char *)fields.data);
+    must("ann#", "chat.add", request);
+    snprintf(request, sizeof(request), "'handle':'team',%s", (const char *)fields.data);
+    must("ann#", "usergroup.set", request);
     buf_free(&fields);
     must("eve#", "push.set", "'rule':'mentions'");
     must("bob#", "push.set", "'rule':'mentions'");
@@ -429,7 +432,12 @@ static void mention_newcomer(const char *op, const char *fields, unsigned expect
     must("ann#", "chat.add", "'c':'$C','users':['bob#']");
     queue_full = true;
     request_about("mention.send", "'c':'$C','users':['bob#'],'s'", seq);
-    request_about(op, fields, seq);
+    if (strcmp(op, "chat.set") == 0) {
+        must("ann#", op, fields);
+        serve(QUIET_MS);
+    } else {
+        request_about(op, fields, seq);
+    }
     resume();
     expect_sent("draft", expected);
 }
@@ -446,5 +454,5 @@ Test(push_fanout, a_late_mention_ends_with_its_message)
 
 Test(push_fanout, a_late_mention_ends_when_the_history_is_hidden)
 {
-    mention_newcomer("chat.set", "'c':'$C','settings':{'history':'joined'},'unused'", 0);
+    mention_newcomer("chat.set", "'c':'$C','settings':{'history':'joined'}", 0);
 }

@@ -67,7 +67,7 @@ Test(me, a_wrong_field_is_named)
 {
     static const char *const WRONG[][2] = {{"\"avatar\":\"javascript:alert(1)\"", "avatar"},
                                            {"\"name\":7", "name"},
-                                           {"\"nickname\":\"Al\"", "name"}};
+                                           {"\"nickname\":\"Al\"", "nickname"}};
     struct talker alice;
     connect_as(&alice, &cluster, "alice", "phone", 1);
     for (size_t i = 0; i < ARRAY_COUNT(WRONG); i++) {
