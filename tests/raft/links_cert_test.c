@@ -95,10 +95,12 @@ static void set_up(void)
     ours = rig_open(uv);
     dir_set_up(&dir);
     cr_assert_eq(seen_open(ours, dir.path, NULL, &seen), 0);
+    static const unsigned level = LEVEL_MAX;
     struct links_peer peer = {.id = 2, .address = {"127.0.0.1", 1}}; /* Nothing listens there. */
     struct links_config config = {.cluster = CLUSTER,
                                   .self = 1,
                                   .boot = 1,
+                                  .level = &level,
                                   .listen = {"127.0.0.1", 0},
                                   .peers = &peer,
                                   .peers_count = 1,

@@ -46,7 +46,7 @@ static void node_status(void *arg, struct buf *json)
                  "\"leads\":%s,\"leader\":%u,\"commit\":%u,\"applied\":9,\"stopped\":null,"
                  "\"voters\":[{\"id\":257,\"node\":1,\"lag\":0},{\"id\":258,\"node\":2,\"lag\":0},"
                  "{\"id\":%u,\"node\":%u%s}]}],\"map\":{\"cluster\":\"00000000000000aa\","
-                 "\"partitions\":1,\"nodes\":[{\"node\":1," AT "},{\"node\":2," AT
+                 "\"level\":15,\"partitions\":1,\"nodes\":[{\"node\":1," AT "},{\"node\":2," AT
                  "},{\"node\":3," AT "%s}]}}",
                  i == 1 ? second : "", i + 1, ids[i], uptime_ms, i < past, cert_days,
                  (cut && i == 0) || (shut_out && i != 1) ? "false" : "true",
