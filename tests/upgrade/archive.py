@@ -25,7 +25,7 @@ class Installation:
     """Its folder is the current directory. `release` is the one that wrote the data, such as (0, 3)."""
 
     def __init__(self, cluster, release, later):
-        self.cluster, self.release = cluster, release
+        self.cluster, self.release, self.restored = cluster, release, False
         self.nodes = (1, 2, 3) if release <= (0, 2) else (1,)
         self.recorded, self.node_options, self.front_options = {}, {}, {}
         self.bucket = StrictS3(later, locked=False)

@@ -380,7 +380,8 @@ class Timers(Feature):
         def pending():
             return {timer["id"]: timer.get("error") for timer in tina.ask("timers")["timers"]}
 
-        until(lambda: pending() == {"hi": "LATE"}, lambda: f"both timers are handled: {tina.ask('timers')}")
+        error = "RESTORED" if self.site.restored else "LATE"
+        until(lambda: pending() == {"hi": error}, lambda: f"both timers are handled: {tina.ask('timers')}")
         self.assertEqual(texts(tina, "d/bot:reminders/tina").count("Buy tea"), 1)
         tina.do("timer.set", id="hi", at=0)
         until(lambda: not pending(), "the message is sent")

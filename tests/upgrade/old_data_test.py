@@ -135,6 +135,7 @@ class WithBackup(Archive):
         self.parley("backup", "verify", *self.site.backup).ok()
         self.site.start_nodes()
         cli("restore", *self.site.backup, *objects, "--nodes", at(*self.site.nodes), build=TESTED).ok()
+        self.site.restored = True
         self.site.wait_until_healthy()
         self.site.start_front()
         self.assert_restored()

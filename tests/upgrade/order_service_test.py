@@ -145,7 +145,7 @@ class Orders(ClusterCase):
             self.start(*member)
             self.work(2)
         self.cluster.build = BUILD
-        self.parley("cluster", "upgrade")
+        watch("cluster", "upgrade", build=BUILD).ok()  # A killed front-end counts until its session expires.
         with self.customer.lock:
             self.verify()
 
