@@ -30,6 +30,7 @@ class Installation:
         self.recorded, self.node_options, self.front_options = {}, {}, {}
         self.bucket = StrictS3(later, locked=False)
         os.environ["PARLEY_NODES"] = at(*self.nodes)
+        os.environ["CHATD_UNRESTRICTED_KEY"] = "*"  # Tokens stand in for logins. Old releases would refuse a flag.
         os.mkdir("etc")
         if release >= (0, 2):
             self.front_options.update(index=cluster.dir / "index", origin=FRONT, web=cluster.build / "web")

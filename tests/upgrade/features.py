@@ -407,8 +407,8 @@ class LegalHold(Feature):
         self.assertNotIn("the evidence", str(self.site.user("hugo").events(chat)))
         self.assertIn("the evidence", self.exported("held"))
         self.site.parley("chat", "delete", chat, "--yes").want("the chat is held", 1, "legal hold")
-        for verb in "lift", "add":
-            self.site.parley("hold", verb, chat).ok()
+        self.site.parley("hold", "lift", chat, "--yes").ok()
+        self.site.parley("hold", "add", chat).ok()
         self.assertNotIn("the evidence", self.exported("lifted"))
 
 
