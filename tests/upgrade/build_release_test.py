@@ -8,7 +8,7 @@ from kit import TOP, ClusterCase, main, run, until
 STUBS = {
     "cc": 'echo "$COMPILER"',
     "cmake": "",
-    "git": '[ -z "$SHALLOW" ] && if [ "$3" = archive ]; then tar -c -T /dev/null; fi',
+    "git": '[ -z "$SHALLOW" ] && if [ "$3" = archive ]; then tar -c chatd; fi',
     "ninja": """echo >>builds
         for program in logd chatd parley; do ln -s /bin/true "$2/$program" || exit; done
         while [ -e pause ]; do sleep 0.05; done""",
@@ -33,6 +33,7 @@ class Cache(ClusterCase):
         for clone in "ab":
             write_script(Path(clone, "admin/libraft"), "")
             shutil.copytree(TOP / "tests/upgrade", f"{clone}/tests/upgrade")
+        write_script(Path("chatd/web/CMakeLists.txt"), "")  # The script edits this file of the release.
         Path("builds").touch()
         self.env = {"PATH": f"{Path.cwd()}/bin:{os.environ['PATH']}", "XDG_CACHE_HOME": "cache"}
 
