@@ -150,14 +150,19 @@ Test(logd, a_port_in_use_is_waited_for)
 /* As when a machine boots: its address, or the name server, comes later. */
 Test(logd, an_address_that_is_not_there_yet_is_waited_for)
 {
-    expect_later(logd("--node 1 --dir %s/a --client 192.0.2.1:{2} --peer 127.0.0.1:{3}", dir.path),
-                 failure("192.0.2.1:{2}", ERR_ADDRESS));
-    expect_later(logd("--node 1 --dir %s/a --client 127.0.0.1:{2} --peer no..where:{3}", dir.path),
-                 failure("no..where:{3}", ERR_NAME));
-    expect_later(logd("--node 1 --dir %s/a --client 127.0.0.1:{2} --peer 127.0.0.1:{3} "
-                      "--ops 192.0.2.1:{4}",
-                      dir.path),
-                 failure("192.0.2.1:{4}", ERR_ADDRESS));
+    expect_later(
+        logd("--cluster-tls off --node 1 --dir %s/a --client 192.0.2.1:{2} --peer 127.0.0.1:{3}",
+             dir.path),
+        failure("192.0.2.1:{2}", ERR_ADDRESS));
+    expect_later(
+        logd("--cluster-tls off --node 1 --dir %s/a --client 127.0.0.1:{2} --peer no..where:{3}",
+             dir.path),
+        failure("no..where:{3}", ERR_NAME));
+    expect_later(
+        logd("--cluster-tls off --node 1 --dir %s/a --client 127.0.0.1:{2} --peer 127.0.0.1:{3} "
+             "--ops 192.0.2.1:{4}",
+             dir.path),
+        failure("192.0.2.1:{4}", ERR_ADDRESS));
 }
 
 Test(logd, a_folder_that_is_not_logds_is_refused)

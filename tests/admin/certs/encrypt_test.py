@@ -40,7 +40,8 @@ class Encrypt(ClusterCase):
 
     @unittest.skipUnless(os.geteuid() == 0, "only root can switch to another user")
     def test_by_default_a_node_without_a_certificate_serves_only_its_own_user(self):
-        WORK.chmod(0o755)
+        for folder in WORK, self.cluster.dir:
+            folder.chmod(0o755)
         shutil.copy(BUILD / "parley", "parley")
         status, nobody = ("status", "--nodes", at(1)), {"build": Path.cwd(), "user": 65534}
         self.cluster.node(1)
