@@ -297,6 +297,7 @@ static bool is_service_link(const char *entry)
 static bool is_key_or_certificate(const struct option *option)
 {
     const char *dash = strrchr(option->name, '-'), *last = dash != NULL ? dash + 1 : option->name;
+    if (strstr(option->value, "FILE") == NULL) return false;
     return strcmp(last, "key") == 0 || strcmp(last, "cert") == 0 || strcmp(last, "ca") == 0;
 }
 
