@@ -104,7 +104,8 @@ class Names(unittest.TestCase):
         for page in PAGES.keys() - {"cli"}:
             code = "\n".join(blocks(page, "(?:sh|console)"))
             lines = re.findall(r"(?m)(?:^ *|\$ |\$\(|\| |build/)parley ([a-z][^\n|&;#)]*)", code)
-            for line in lines + re.findall(r"`parley ([a-z][^`&]*)", PAGES[page]):
+            text = re.sub(r"(?s)\| old command \|.*?\n\n", "", PAGES[page])  # The changelog lists removed commands.
+            for line in lines + re.findall(r"`parley ([a-z][^`&]*)", text):
                 words = " ".join(line.split()) + " "
                 if words.startswith("help ") or any(name.startswith(words.removesuffix("... ")) for name in sections):
                     continue  # This names a family of commands.

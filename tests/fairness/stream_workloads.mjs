@@ -66,6 +66,7 @@ export const STREAMS = {
         },
     ),
     'stream.reset': onStream('stream.reset', (_, lane) => ({
+        stream: undefined,
         consumer: `c${lane % 64}`,
         prefix: '',
         position: 'end',

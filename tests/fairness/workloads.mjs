@@ -66,7 +66,10 @@ const inOwnGroup = (steps, options = {}) => ({
         const connection = await f.user.connect();
         f.repeat(16, async () => {
             for (const [op, fields] of steps)
-                await connection.request(op, { ...call(fields, f, users), c });
+                await connection.request(op, {
+                    ...call(fields, f, users),
+                    ...(op !== 'timer.cancel' && { c }),
+                });
         });
     },
     ...options,

@@ -87,8 +87,9 @@ test('fields at their limit and beyond', async (t) => {
             Object.assign(fields, { n: undefined, key: randomUUID() });
         if (op.startsWith('timer.')) fields.id = randomUUID();
         if (op === 'timer.set') {
-            const timer = { ...fields, at: 4e12, c: names.CHAT, text: 'x' };
-            await alice.ask(field === 'text' ? 'timer.remind' : 'timer.send', timer);
+            const timer = { id: fields.id, at: 4e12 };
+            if (field === 'text') await alice.ask('timer.remind', { ...timer, text: 'x' });
+            else await alice.ask('timer.send', { ...timer, c: names.CHAT, b: fields.b });
             delete fields.b;
         }
         if (op === 'mention.send') fields.s = (await alice.say(names.CHAT, 'x')).s;

@@ -160,6 +160,7 @@ class Lane {
         const { op = 'send', vary, fixed, then } = this.form;
         const event = op === 'send' ? { key: randomUUID(), k: 'msg', b: {} } : {};
         const fields = { c: this.c, ...event, ...structuredClone(vary), ...(await fixed?.(this)) };
+        if (op === 'me.set') delete fields.c;
         if (this.file) fields.media[0].id = this.file;
         if (this.form.bot) fields.b.text = TEXT;
         const body = withValue(fields, this.path, value);

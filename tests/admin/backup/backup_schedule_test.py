@@ -198,7 +198,7 @@ class Bucket(InBucket):
         doomed = self.alice.send(CHAT, "doomed")
         count, others = cost_of(lambda: self.alice.send(CHAT, k="del", re=doomed))
         _, hourly = cost_of(lambda: cli("backup").ok())
-        _, daily = cost_of(lambda: [cli("backup", *words).ok() for words in (["verify", "--record"], ["forget"])])
+        _, daily = cost_of(lambda: [cli("backup", *job).ok() for job in (["verify", "--record"], ["forget", "--yes"])])
         total = 86400 // 5 + 24 * 60 * others / count + 24 * hourly + daily
         print(f"{total:.0f} a day: {others / count} for revocations, {hourly} for a backup, {daily} for pruning")
         self.assertTrue(others > 0 and total <= 25000)

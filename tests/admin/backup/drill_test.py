@@ -65,7 +65,8 @@ class Drill(DrillCase):
         outside.intercept = lambda request: (sent.append(request), (201, ""))[1]
         Path("login").write_text("parley:a-secret-word\n")
         cold = {"cold_bucket": f"{bucket.url}/b/cold", "cold_bucket_login": "login"}
-        files = {"files": "s3", "s3": f"{bucket.url}/b/files", "s3_login": "login", "allow-network": "127.0.0.1"}
+        files = {"files": "s3", "s3": f"{bucket.url}/b/files", "s3_login": "login", "allow-network": "127.0.0.1",
+                 "allow-user-network": "127.0.0.1"}
         self.stop()
         self.cluster.start(1, **cold)
         self.cluster.front(1, *(f"--{name}={value}" for name, value in files.items()), nodes=at(1))

@@ -216,7 +216,7 @@ class Repository(MonthlyCase):
         for days in 5.5, 4.5, 3.5, 2.5:  # From the last day of this month.
             self.assertTrue(has_text("backups"))
             now = due_ms / 1000 - days * DAY
-            for words in [time.strftime("backups/%Y-%m", time.gmtime(now))], ["forget"]:
+            for words in [time.strftime("backups/%Y-%m", time.gmtime(now))], ["forget", "--yes"]:
                 cli("backup", *words, env=clock_at(f"{int(now - time.time()):+}")).ok()
         self.assertFalse(has_text("backups"))
 

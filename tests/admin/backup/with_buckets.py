@@ -23,6 +23,7 @@ class WithBuckets(MonthlyCase):
                                  ("chatd", {"files": "s3", "s3": f"{self.files.url}/files", "s3_login": "login"})):
             write_settings(Path(f"{daemon}.ini"), **settings)
             os.environ.update({f"{daemon}_{name}".upper(): value for name, value in settings.items()})
+        os.environ["CHATD_UNRESTRICTED_KEY"] = "*"  # A token stands in for the login of an imported account.
 
     def upload(self, content, user=None, chat=CHAT):
         user = user or self.alice

@@ -78,7 +78,7 @@ class Preview(Channel):
         self.assertEqual(self.ben.ask("chat.get", c=chat, preview=True)["role"], "member")
         self.assertEqual(self.found(self.ben), [chat])
         for op, fields in [("chat.get", {}), ("hist", {"fold": True}), ("seen", {"s": root, "preview": True}),
-                           ("send", {"key": "k", "k": "react", "re": root, "b": {"e": "x"}, "preview": True}),
+                           ("send", {"key": "k", "k": "react", "re": root, "b": {"e": "x"}}),
                            ("chat.add", {"users": ["eve"]}), ("chat.bans", {"preview": True})]:
             self.assertEqual(status(self.eve.ask(op, c=chat, **fields)), 404, op)
         self.assertEqual(self.eve.ask("find", q=self.word)["hits"], [])
@@ -289,7 +289,8 @@ class Delete(Channel):
     def assert_gone(self, chat, *users):
         for who in users:
             for op in "chat.get", "chat.join", "chat.unarchive", "hist":
-                self.assertEqual(status(who.ask(op, c=chat, preview=True, fold=True)), 404, (who.id, op))
+                fields = {"preview": True, "fold": True} if op in ("chat.get", "hist") else {}
+                self.assertEqual(status(who.ask(op, c=chat, **fields)), 404, (who.id, op))
             until(lambda: chat not in [entry["c"] for entry in who.ask("inbox", limit=100)["chats"]])
             self.assertEqual((self.found(who), self.listed(who, archived=True)), ([], {}))
         self.assertNotIn(self.word, helper("chat", "tail", chat, "--limit", 100) + helper("chat", "list"))

@@ -152,7 +152,7 @@ class Channels(unittest.TestCase):
             self.assertEqual((texts(boss, general), texts(boss, busy)), (["secret"], ["ours"]))
         self.assertEqual(roles(boss, general)[boss.id], "owner")
         parley("invite", "--channel", "general")
-        helper("retention", general, "--days", 30)
+        helper("retention", general, "--days", 30, "--yes")
         until(lambda: texts(boss, general) == [], "the notices before the old message do not keep it")
 
 

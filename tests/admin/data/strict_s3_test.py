@@ -116,7 +116,7 @@ class ColdHistory(Case):
         cli("org", "retention", "--hot-days", 90).ok()
         watch("cold", "status", "--json").until("it has moved", lambda status: status.json["records"] >= 320)
         self.assertEqual(faults, [])
-        self.cluster.front(1, nodes=at(1))
+        self.cluster.front(1, nodes=at(1), unrestricted_key="*")
         ana = self.cluster.user(cli("user", "show", "ana", "--json").json["user"])
         events = ana.events(until(ana.chats)["red"]["c"])
         self.assertEqual([event["b"]["text"] for event in events if event["k"] == "msg"], texts)

@@ -55,7 +55,7 @@ class Samples(unittest.TestCase):
                   "key": (name.encode().hex() * 4)[:32]}
         headers = {"Content-Type": "application/json", "X-Forwarded-For": "192.0.2.66"}
         self.assertEqual(ask("POST", "/v1/join", json.dumps(fields), headers)[0].status, 200)
-        answer, _ = ask("POST", "/v1/login", json.dumps(fields), headers)
+        answer, _ = ask("POST", "/v1/login", json.dumps({"login": name, "password": fields["password"]}), headers)
         self.assertIn("Secure", answer.headers["Set-Cookie"])
         self.assertNotIn("192.0.2.66", helper("audit", "--user", name))
         return answer.headers["Set-Cookie"].split(";")[0]

@@ -209,7 +209,7 @@ export default {
                 reported.filter(isPerson),
                 t.choose.actors.filter(isPerson),
             );
-            await t.operator('user', 'erase', '--yes', user.id);
+            await t.operator('user', 'erase', user.id, '--yes');
             erase(t, user);
             endLinks(t, user, 'erased');
             revocationsApply(t);
