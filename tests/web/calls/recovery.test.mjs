@@ -47,7 +47,9 @@ function instrument(faults) {
             if (window.faults.offline) return void this.close();
             for (const line of text.split('\n')) {
                 const { note, 'call.join': join } = JSON.parse(line);
-                if (join) window.evict = () => super.send(JSON.stringify({ 'call.leave': join }));
+                if (join)
+                    window.evict = () =>
+                        super.send(JSON.stringify({ 'call.leave': { c: join.c } }));
                 if (note?.k === 'offer') recordOffer(note.b.sdp);
                 if (note) setTimeout(() => super.send(line), window.faults.delayMs ?? 0);
                 else super.send(line);

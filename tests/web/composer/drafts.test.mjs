@@ -213,7 +213,7 @@ test('a link shows its message only while the reader may read it, and follows ed
     await card('a better plan').press('Enter');
     await page.locator('.replies .text', { hasText: 'a better plan' }).waitFor();
     await row(c).click();
-    await ben.ask('chat.kick', { c: shared, key: 'kick', users: ['ann'] });
+    await ben.ask('chat.kick', { c: shared, users: ['ann'] });
     await card(UNAVAILABLE).nth(1).waitFor();
 });
 
