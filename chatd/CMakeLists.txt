@@ -23,6 +23,7 @@ add_library(parley_chat STATIC
   routes.c
   sweeps.c
   worker.c
+  proto/actions.c
   proto/args.c
   proto/charset.c
   proto/error.c

@@ -323,7 +323,9 @@ void config_warn_restart(struct diag *diag, const struct config *old, const stru
                        "outbound-proxy");
     start_warn_restart(diag, "logd", strcmp(old->cold.proxy_login, new->cold.proxy_login) != 0,
                        "outbound-proxy-login");
-    start_warn_restart(diag, "logd", old->tls.mode != new->tls.mode, "cluster-tls");
+    start_warn_restart(diag, "logd",
+                       old->tls.mode != new->tls.mode || old->own_only != new->own_only,
+                       "cluster-tls");
     start_warn_restart(diag, "logd", old->trust_clock != new->trust_clock, "trust-clock");
     start_warn_restart(diag, "logd", old->logging.json != new->logging.json, "log-format");
     start_warn_restart(diag, "logd", old->memory_bytes != new->memory_bytes, "memory");

@@ -129,7 +129,7 @@ int deletion_preview_user(struct cli_link *link, struct slice user, const char *
     struct deletion_count count = {link, dry_run, .erasure = &erasure};
     if (!dry_run && !prompt_possible())
         return prompt_deletion(link, "This erases the account of %s.", name);
-    /* The search for holds has no time limit, so that the warning is never missing. */
+    /* The search for holds has no time limit, so that a preview never lacks the warning. */
     count.holds = db_json(link->task, json_array());
     int err = sync_chats(link, find_hold, &count);
     count.start_ms = env_now_ms(link->env);

@@ -182,8 +182,8 @@ static struct args chatd_args(const struct dev *dev, uint64_t j)
 int dev_spawn_chatd(const struct dev *dev, uint64_t j)
 {
     struct args args = chatd_args(dev, j);
-    arg(&args, "--key", "HS256::%s/secret", dev->dir);
-    arg(&args, "--unrestricted-key", "*"); /* Only the owner of the cluster's folder has it. */
+    arg(&args, "--key", "HS256:dev:%s/secret", dev->dir);
+    arg(&args, "--unrestricted-key", "dev"); /* Only the owner of the cluster's folder has it. */
     arg(&args, "--web", "%s", dev->web);
     return spawn(dev, "chatd", j, &args);
 }

@@ -11,7 +11,7 @@
 
 #include <jansson.h>
 
-#include "chatd/messages/actions.h"
+#include "chatd/proto/actions.h"
 #include "log/base/codec.h"
 
 struct slack_controls {

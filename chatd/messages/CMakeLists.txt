@@ -1,5 +1,4 @@
 target_sources(parley_chat PRIVATE
-  actions.c
   attach.c
   fetch.c
   fold.c

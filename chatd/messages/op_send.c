@@ -3,8 +3,8 @@
  * A send is one event, one transaction and one outcome that never changes. send.h lists the steps
  * that follow, and permissions.c says who may send what. */
 #include "chatd/chat/reactions.h"
-#include "chatd/messages/actions.h"
 #include "chatd/messages/send_prepare.h"
+#include "chatd/proto/actions.h"
 
 enum {
     SEND_KEY_BYTES_MAX = 128,

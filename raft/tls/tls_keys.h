@@ -12,7 +12,7 @@
 #include "raft/program/options.h"
 
 enum tls_mode {
-    TLS_BY_CERT, /* Not said: require with a certificate, off without. */
+    TLS_BY_CERT, /* Not set: require with a certificate, else off. See own_only in logd. */
     TLS_OFF,
     TLS_ACCEPT, /* Either kind, encrypted where the other side can: while a cluster changes. */
     TLS_OWN,    /* TLS, but for programs that our user runs on this machine: they may do without. */

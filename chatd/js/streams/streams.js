@@ -271,7 +271,7 @@ export class Streams extends Link {
      * @returns {Promise<Result<'stream.retention'>>}
      */
     async retention(stream, { signal, trim, ...limits }) {
-        const must = Object.keys(limits); // The server would ignore a misspelled one.
+        const must = Object.keys(limits); // A server of 0.5 would ignore a misspelled one.
         const at = this.epochs.fields(stream, 'trim', trim ?? undefined);
         return this.call('stream.retention', { stream, ...limits, ...at, must }, signal);
     }

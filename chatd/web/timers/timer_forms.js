@@ -45,7 +45,9 @@ export async function request(client, op, fields) {
                 msg: t('You have too many reminders and scheduled messages. Delete one first.'),
             };
         if (refusal.t !== 'REUSED') throw refusal;
-        await request(client, 'timer.set', fields); // The reply to an earlier attempt was lost.
+        // The reply to an earlier attempt was lost.
+        const { id, at, text, b, ment, repeat } = fields;
+        await request(client, 'timer.set', { id, at, text, b, ment, repeat });
     }
 }
 

@@ -1,9 +1,10 @@
 """`parley dev` passes its settings files to the daemons, and --fresh deletes nothing unless the new
 cluster's configuration is valid."""
 import os
+import shutil
 import unittest
 
-from kit import DATA, HERE, PORT, WORK, cli, dev, lone_node, main, stop_dev, until
+from kit import DATA, HERE, PORT, WORK, User, cli, dev, lone_node, main, stop_dev, until
 
 OLD_DATA = DATA / "search-1/old"
 
@@ -56,6 +57,18 @@ class Settings(unittest.TestCase):
         stop_dev()
         with lone_node(WORK / "other", 1):
             self.refused("a port in use", PORT + 1)
+
+    def test_only_its_own_key_can_sign_for_an_account(self):
+        self.addCleanup(shutil.rmtree, DATA)
+        self.addCleanup(stop_dev)
+        DATA.mkdir()
+        (WORK / "shop.secret").write_text("s" * 64)
+        settings("chatd", f"key = HS256:shop:{WORK}/shop.secret")
+        start().ok()
+        account = cli("user", "add", "Ann", *HERE, "--json").ok().json["user"]
+        for secret, code in (DATA / "secret", None), (WORK / "shop.secret", 401):
+            user = User(account, cli("token", account, "--secret", secret).ok().stdout.strip())
+            self.assertEqual(user.ask("inbox").get("code"), code)
 
 
 main()

@@ -1,8 +1,8 @@
-/* chatd/messages/actions.h -- validates the buttons and menus in the body of a bot's message, so
+/* chatd/proto/actions.h -- validates the buttons and menus in the body of a bot's message, so
  * that the bot learns of a mistake, and not the user who clicks.
  * Thread: any; no state. Tests: actions_test. */
-#ifndef CHATD_MESSAGES_ACTIONS_H_
-#define CHATD_MESSAGES_ACTIONS_H_
+#ifndef CHATD_PROTO_ACTIONS_H_
+#define CHATD_PROTO_ACTIONS_H_
 
 #include "chatd/proto/args.h"
 
@@ -15,4 +15,4 @@ enum {
 /* Fail `args` with the first invalid field of `b.actions`, if there is one. */
 void actions_validate(struct args *args);
 
-#endif /* CHATD_MESSAGES_ACTIONS_H_ */
+#endif /* CHATD_PROTO_ACTIONS_H_ */

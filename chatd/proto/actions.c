@@ -1,5 +1,5 @@
-/* chatd/messages/actions.c -- see actions.h. */
-#include "chatd/messages/actions.h"
+/* chatd/proto/actions.c -- see actions.h. */
+#include "chatd/proto/actions.h"
 
 #include <stdio.h>
 
