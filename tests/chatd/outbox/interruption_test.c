@@ -243,6 +243,7 @@ static void run_round(void (*requests)(example_runner *run))
     setenv("CHATD_HEALTH_MESSAGES", "off", 1); /* They would be posted during random requests. */
     examples_set_up();
     requests(interrupt);
+    outbox_drain(); /* The next round would wait forever for an entry of this cluster. */
     examples_tear_down();
 }
 
