@@ -90,7 +90,6 @@ void dispatch_line(struct session *session, struct slice line, op_finder find)
     op.id.name = row->name;
     struct args args = args_of(&op, row->fields);
     args_must(&args, &op);
-    ignored_refuse_write(row, &args);
     if (args_failed(&args))
         refuse(session, line, op.id, &args.fault);
     else if (!session->open && !(row->flags & OP_HELLO))
@@ -104,6 +103,8 @@ void dispatch_line(struct session *session, struct slice line, op_finder find)
         refuse(session, line, op.id, &fault);
     else if (!(row->flags & OP_OWN_RATE) && !rate_request(session, &fault))
         refuse(session, line, op.id, &fault);
+    else if (ignored_refuse_write(row, &args))
+        refuse(session, line, op.id, &args.fault);
     else if (!check_epoch(session, &op, &fault))
         refuse_with(session, line, op.id, &fault, fault.kind == FAULT_GONE ? "restored" : NULL);
     else if (row->start != NULL && (row->run == NULL || row->is_hot(&op)))

@@ -17,17 +17,18 @@ static struct slice short_name(const char *key)
     return name;
 }
 
-void ignored_refuse_write(const struct op_row *row, struct args *args)
+bool ignored_refuse_write(const struct op_row *row, struct args *args)
 {
-    if (row->guards & GUARD_READ_ONLY || row->flags & OP_HELLO || args_failed(args)) return;
+    if (row->guards & GUARD_READ_ONLY || row->flags & OP_HELLO || args_failed(args)) return false;
     for (const struct value *member = NULL; (member = value_next(args->object, member)) != NULL;) {
         if (!value_given(member) || is_known(args->fields, member->key)) continue;
         struct slice name = short_name(member->key);
         args->failed = true;
         fault_set(&args->fault, FAULT_FIELD, "%.*s is not a field of %s, so nothing was done",
                   (int)name.len, (const char *)name.data, row->name);
-        return;
+        return true;
     }
+    return false;
 }
 
 void ignored_find(const struct args *args, struct buf *names)

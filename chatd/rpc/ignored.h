@@ -10,8 +10,9 @@
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
 
-/* Fail `args` if `row` writes and one of them is unknown. A null counts as absent. */
-void ignored_refuse_write(const struct op_row *row, struct args *args);
+/* Fail `args` if `row` writes and one of them is unknown, and return whether it did. A null counts
+ * as absent. */
+bool ignored_refuse_write(const struct op_row *row, struct args *args);
 
 /* Write the names as a JSON array to the empty buffer `names`, which the caller frees. If there are
  * none, nothing is allocated. The list is cut to 16 names of 64 bytes. */

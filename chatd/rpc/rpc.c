@@ -52,7 +52,7 @@ int rpc_parse(struct rpc_impl *impl, const char *name, struct slice line)
     impl->op = op;
     impl->args = args_of(&impl->op, rpc->op->fields);
     args_must(&impl->args, &impl->op);
-    if (op_is_route(rpc->op)) ignored_refuse_write(rpc->op, &impl->args);
+    if (op_is_route(rpc->op)) (void)ignored_refuse_write(rpc->op, &impl->args);
     args_validate(&impl->args);
     if (args_failed(&impl->args)) return rpc_refuse(rpc, impl->args.fault);
     return rpc->op->precheck != NULL ? rpc->op->precheck(rpc) : 0;
