@@ -310,13 +310,13 @@ class GroupDirectMessages(Feature):
 
         ordinary = ann.ask("chat.new", key="ordinary", title="Ordinary", users=[ben.id])["c"]
         for chat in expired, ordinary:
-            self.delete("retention", chat, "--bytes", 1).ok()
+            self.site.parley("retention", chat, "--bytes", 1, "--yes").ok()
             ben.send(chat, "latest")
             until(lambda: ann.ask("chat.get", c=chat)["first"] > 1, "the first event expires")
         self.assert_refused(ann, expired, "chat.set", {"settings": PUBLIC})
         ann.do("chat.set", c=ordinary, settings=PUBLIC)
 
-        self.delete("chat", "delete", self.saved["deleted"]).ok()
+        self.site.parley("chat", "delete", self.saved["deleted"], "--yes").ok()
         for chat in self.saved["deleted"], named, direct(ann, ben):
             copy = self.json("chat", "restore", *self.site.backup, chat, "--salvage")["c"]
             self.assertEqual((set(roles(ann, copy).values()), texts(ann, copy)[0]), ({"member"}, "secret"))
