@@ -24,8 +24,8 @@ struct stream_head {
     uint64_t version; /* Raised by every transaction that changes anything; 0: no such stream. */
     uint8_t chain[32];
     index_t index;      /* The entry that changed it last. */
-    int64_t time_ms;    /* Of the last record, or of the first change; with entries of version 1, of
-                           the last change. */
+    int64_t time_ms;    /* The time of the last record, or of the first change if there is none.
+                           Entries of version 1 set it on every change. */
     uint64_t forgotten; /* Attributes up to this version are gone. Within a store alone. */
 
     /* Cold history (log/stream/piece.h). These are not part of stream_head_encode either. */
