@@ -13,6 +13,7 @@
 #include "chatd/net/http_head.h"
 #include "chatd/operations.h"
 #include "chatd/proto/out.h"
+#include "chatd/rpc/outcome.h"
 #include "chatd/rpc/rpc.h"
 #include "chatd/search/find_remote.h"
 #include "chatd/streams/namespace.h"
@@ -185,6 +186,35 @@ static int put_fields(const struct op_row *row, const struct asked *asked, struc
     return query.len == 0 ? 0 : -1;
 }
 
+/* Read the id and the deadline of a request that writes. Returns false, and sets *fault, if it must
+ * not run. Without an id, nothing ties it to its retries, so it is dropped once its client has
+ * left. */
+static bool read_identity(struct worker *worker, const struct request *request,
+                          const struct asked *asked, struct http_caller *caller,
+                          struct fault *fault)
+{
+    struct slice deadline = http_head_field(asked->head, HTTP_DEADLINE);
+    uint64_t deadline_ms = (uint64_t)client_time_ms(worker->client) + REQUEST_DEADLINE_MS;
+    caller->request_id = http_head_field(asked->head, HTTP_REQUEST_ID);
+    if (deadline.data != NULL &&
+        (!slice_number(deadline, &deadline_ms) || deadline_ms == 0 || deadline_ms > INT_MAX_53))
+        return !fault_set(fault, FAULT_FIELD,
+                          "Parley-Deadline must be a time in milliseconds since 1970");
+    caller->deadline_ms = (int64_t)deadline_ms;
+    *fault = (struct fault){.kind = FAULT_EXPIRED,
+                            .msg =
+                                "nothing was changed because the client has closed its side of "
+                                "the connection"};
+    return caller->request_id.len > 0 || !request_abandoned(request);
+}
+
+static void put_time(struct worker *worker, struct request *request)
+{
+    char text[24];
+    snprintf(text, sizeof(text), "%lld", (long long)client_time_ms(worker->client));
+    request_field(request, "parley-time", slice_str(text));
+}
+
 static bool is_files(const char *path)
 {
     return strcmp(path, "files") == 0 || starts_with(path, "files/");
@@ -224,6 +254,10 @@ void ops_request(struct worker *worker, struct request *request, const struct as
         (void)fault_set(&fault, FAULT_FRAME, "the query string is malformed");
         row = NULL;
     }
+    if (row != NULL && !stream && !(row->guards & GUARD_READ_ONLY) &&
+        !read_identity(worker, request, asked, &visitor, &fault))
+        row = NULL;
+    if (row != NULL) put_time(worker, request);
     if (row == NULL)
         request_refuse(request, &fault);
     else if (stream)

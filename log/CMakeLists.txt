@@ -33,6 +33,7 @@ add_library(parley_log STATIC
   stream/packed.c
   stream/piece.c
   stream/record.c
+  stream/request.c
   stream/row.c
   stream/tags.c
   stream/txn.c
@@ -48,6 +49,7 @@ add_library(parley_log STATIC
   store/apply.c
   store/apply_keys.c
   store/apply_packed.c
+  store/apply_request.c
   store/backup.c
   store/backup_merge.c
   store/backup_segment.c

@@ -98,7 +98,7 @@ static int op_retention_set(struct rpc *rpc)
                         "only an operator can set the retention of a group direct message");
     struct db_txn *txn = db_txn(rpc->task, chat);
     retention_put(txn, policy);
-    return db_commit(txn);
+    return db_decide(txn);
 }
 
 const struct op_row RETENTION_OPS[] = {

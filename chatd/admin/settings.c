@@ -68,5 +68,5 @@ int setting_write(struct task *task, const struct org_setting *setting,
 {
     struct db_txn *txn = db_txn(task, slice_str(ORG_STREAM));
     db_set(txn, slice_str(setting->key), slice_str(value->name));
-    return db_commit(txn);
+    return db_decide(txn);
 }

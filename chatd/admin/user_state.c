@@ -45,5 +45,6 @@ int user_state_commit(struct db_txn *txn, const struct user_state *state)
     /* Bump the profile version, so that the user's devices reload the profile. */
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     const struct intent intent = {.kind = state->fences ? &ACTIVATION_INTENT : &DIRECTORY_INTENT};
+    txn->decisive = true;
     return intent_commit(txn, intent);
 }

@@ -15,11 +15,13 @@
 #include "chatd/bots/bot.h"
 #include "chatd/bots/payload.h"
 #include "chatd/bots/slack.h"
+#include "chatd/limits/ledger.h"
 #include "chatd/net/http_head.h"
 #include "chatd/proto/json.h"
 #include "chatd/rpc/rpc.h"
 #include "chatd/slack/body.h"
 #include "log/base/bytes.h"
+#include "log/base/pack.h"
 
 enum {
     ATTEMPTS_MAX = 3, /* Each attempt may take 10 s, and webhook senders wait 30 s at most. */
@@ -67,12 +69,21 @@ struct hook_request {
     struct buf fields; /* The arguments of the `send` request. */
     struct env_timer retry;
     unsigned attempts_count;
+    /* Without an Idempotency-Key, `key` is a random number. If the outcome stays in doubt, the next
+     * request with the same token and body takes that number over. */
+    uint64_t number;
+    char content[sizeof("hook/0123456789abcdef")];
+    bool in_doubt;
     int limited_status; /* The HTTP status for a request that exceeds a rate limit. */
     char bot[BOT_ID_BYTES + 1], hash[SECRET_HASH_BYTES + 1], key[SECRET_BYTES + 1];
 };
 
 static void finish(struct hook_request *hook, int status, const char *text)
 {
+    struct worker *worker = hook->worker;
+    if (hook->number != 0 && hook->in_doubt && status != 200)
+        ledger_remember(worker->front->ledger, slice_str(hook->content), hook->number,
+                        (uint64_t)REQUEST_KEEP_MS * 1000, env_now_us(worker->env));
     request_reply(hook->request, status, "text/plain", slice_str(text));
     hook->worker->signins.open--;
     slack_free(&hook->message);
@@ -94,6 +105,10 @@ static void finish_limited(struct hook_request *hook, uint32_t after_ms)
 static void send_attempt(struct env_timer *timer)
 {
     struct hook_request *hook = CONTAINER_OF(timer, struct hook_request, retry);
+    if (hook->number != 0 && request_abandoned(hook->request)) {
+        finish(hook, 503, "try_again");
+        return;
+    }
     hook->attempts_count++;
     internal_request_run(hook->worker, &hook->send, slice_str(hook->bot), "send",
                          buf_bytes(&hook->fields));
@@ -105,6 +120,7 @@ static void send_done(struct internal_request *internal, const struct reply *rep
 {
     struct hook_request *hook = CONTAINER_OF(internal, struct hook_request, send);
     bool temporary = reply->status == 503 || reply->status == 504;
+    hook->in_doubt |= reply->status == 504;
     if (temporary && hook->attempts_count < ATTEMPTS_MAX && !hook->worker->stop.under_way)
         env_timer_start(hook->worker->env, &hook->retry, RETRY_MS);
     else if (reply->status == 200)
@@ -170,6 +186,18 @@ static struct slice token_of(const char *path)
     return (struct slice){token, len};
 }
 
+static void choose_key(struct hook_request *hook, struct slice token, struct slice body)
+{
+    struct worker *worker = hook->worker;
+    snprintf(hook->content, sizeof(hook->content), "hook/%016llx",
+             (unsigned long long)hash64_pair(token, body));
+    hook->number =
+        ledger_recall(worker->front->ledger, slice_str(hook->content), env_now_us(worker->env));
+    hook->in_doubt = hook->number != 0;
+    if (hook->number == 0) hook->number = env_random(worker->env) | 1;
+    snprintf(hook->key, sizeof(hook->key), "%016llx", (unsigned long long)hook->number);
+}
+
 static int route_hook(struct rpc *rpc)
 {
     struct slice token = token_of(request_path(rpc->request));
@@ -182,7 +210,7 @@ static int route_hook(struct rpc *rpc)
     if (idempotency_key.len > 0)
         secret_hash(idempotency_key, hook->key);
     else
-        secret_make(hook->key);
+        choose_key(hook, token, rpc->http->body);
     if (!hook_parse(token, hook->bot, hook->hash)) {
         finish(hook, 404, "no_service");
         return 0;

@@ -234,6 +234,7 @@ const struct op_row ACTION_OPS[] = {
      .answer = "{}"},
 
     {.name = "action.take",
+     .flags = OP_REPEATABLE,
      .run = op_action_take,
      .does =
          "Accepts a [click](PROTOCOL.md#buttons-and-menus) that the calling bot has received as "

@@ -3,6 +3,9 @@
 
 #include <stdlib.h>
 
+#include "log/base/level.h"
+#include "log/base/pack.h"
+
 struct slice db_name(struct task *task, const char *prefix, struct slice name)
 {
     size_t bytes = strlen(prefix) + name.len;
@@ -248,14 +251,36 @@ static void commit_done(struct client_txn *request, int err, const struct outcom
     pending->txn->outcome = err == 0 ? *outcome : (struct outcome){0};
     pending->txn->after_ms = after_ms;
     pending->err = err == 0 ? outcome->status : err;
-    task_wake(pending->txn->task, 0);
+    struct task *task = pending->txn->task;
+    task->request.in_doubt |= pending->err == ERR_UNKNOWN;
+    if (pending->err == 0 && pending->txn->decisive) task->request = (struct task_request){0};
+    task_wake(task, 0);
+}
+
+/* A rerun of the request may skip what is done, and reach another decisive transaction first. The
+ * first key that each sets tells them apart. */
+static struct slice request_of(const struct db_txn *txn, uint8_t out[REQUEST_BYTES])
+{
+    const struct task *task = txn->task;
+    if (!txn->decisive || task->request.id.len == 0 || client_level(task->client) < LEVEL_REQUESTS)
+        return (struct slice){0};
+    memset(out, 0, REQUEST_BYTES);
+    memcpy(out, task->request.id.data, REQUEST_ID_BYTES);
+    if (txn->txn.sets_count > 0) put_u64(out, hash64_seed(txn->txn.sets[0].key, get_u64(out)));
+    return (struct slice){out, REQUEST_BYTES};
 }
 
 /* Send a transaction, and wake its task once when it completes. */
 static void commit_send(struct pending_commit *pending, struct db_txn *txn)
 {
-    *pending = (struct pending_commit){
-        {.txn = &txn->txn, .deadline_ms = txn->task->deadline_ms, .done = commit_done}, txn, 0};
+    uint8_t request[REQUEST_BYTES];
+    struct txn identified = txn->txn;
+    identified.request = request_of(txn, request);
+    *pending = (struct pending_commit){.request = {.txn = &identified,
+                                                   .deadline_ms = txn->task->deadline_ms,
+                                                   .expires_ms = txn->task->request.expires_ms,
+                                                   .done = commit_done},
+                                       .txn = txn};
     if (txn->task->scheduler->stopped)
         commit_done(&pending->request, ERR_CANCELED, NULL, 0);
     else
@@ -265,6 +290,12 @@ static void commit_send(struct pending_commit *pending, struct db_txn *txn)
 int db_commit(struct db_txn *txn)
 {
     return db_commit_all(&txn, NULL, 1);
+}
+
+int db_decide(struct db_txn *txn)
+{
+    txn->decisive = true;
+    return db_commit(txn);
 }
 
 static void commit_forget(struct client_txn *request, int err, const struct outcome *outcome,

@@ -65,6 +65,11 @@ struct db_txn {
     struct txn txn;
     struct outcome outcome; /* The result, which is set by the commit. */
     uint32_t after_ms;      /* After ERR_BUSY, how long to wait before retrying, or 0. */
+    /* Set this if the transaction is the point at which the task's request takes effect. If an
+     * earlier attempt has committed it, it then succeeds with that outcome, and writes nothing. So
+     * it must not store a new secret or name that the response returns. What the task writes
+     * afterwards counts as finishing that change, and has no deadline. */
+    bool decisive;
     /* The task, whose memory must stay valid until the commit. The fields below are private. */
     struct task *task;
     struct buf checks, sets, advances, erases, records;
@@ -90,8 +95,11 @@ void db_erase(struct db_txn *txn, seq_t seq);
 void db_append(struct db_txn *txn, struct txn_record record);
 
 /* Commit the transaction. Returns the log client's error, or else txn->outcome.status. ERR_REJECTED
- * means that a check failed, and txn->outcome.failed is the index of that check. */
+ * means that a check failed, and txn->outcome.failed is the index of that check. After the
+ * deadline of the task's request, it fails with ERR_BUSY. */
 MUST_CHECK int db_commit(struct db_txn *txn);
+/* Set `decisive`, and commit. */
+MUST_CHECK int db_decide(struct db_txn *txn);
 /* Commit without waiting for the result. */
 void db_commit_later(struct db_txn *txn);
 /* Commit several transactions of one task in parallel, and return the first error. Unless `errs` is

@@ -227,7 +227,7 @@ int group_apply_action(struct task *task, struct group_state *state, enum group_
     db_set(txn, slice_str(CHAT_KIND), slice_str(group_kind(state->rules, archived)));
     int err = deletion ? write_deletion(txn, state) : 0;
     group_append_event(txn, EVENTS[action], by, slice_str("{}"));
-    if (err == 0) err = db_commit(txn);
+    if (err == 0) err = db_decide(txn);
     if (err != 0) return err;
     state->last = txn->outcome.last;
     /* The deletion has committed, so report a cleanup failure as ERR_UNKNOWN. Another error would

@@ -84,7 +84,7 @@ int org_change_apply(struct task *task, const struct org_change *change)
     if (change->has_channels) db_set_or_drop(txn, slice_str(ORG_CHANNELS), buf_bytes(channels));
     if (change->has_meeting_link)
         db_set_or_drop(txn, slice_str(ORG_MEETING_LINK), change->meeting_link);
-    int err = txn->txn.sets_count > 0 ? db_commit(txn) : 0;
+    int err = txn->txn.sets_count > 0 ? db_decide(txn) : 0;
     /* ERR_NO_STREAM means that the change only removed fields, and none were set. */
     if (err == ERR_NO_STREAM) err = 0;
     if (err != 0 || !change->has_logo) return err;

@@ -371,6 +371,9 @@ enum { TIMERS_CHANGED = 1 };
  * devices. */
 #define USER_TIMERS "timers"
 
+/* The timers that were canceled in the last day: a u64 hash of the id and a u64 time for each. */
+#define TIMERS_CANCELED "canceled"
+
 #define TIMER_INDEX_STREAM "sys/timers/" /* sys/timers/<shard> */
 /* u/<user> holds the u64 time at which to check the user's timers. */
 #define TIMER_INDEX_USER "u/"
@@ -731,6 +734,11 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 
 /* Each key is a partition's number, and holds its progress in chatd/db/life_cycle/purge.h. */
 #define PURGE_STREAM "sys/purge"
+
+/* sys/requests/<shard> holds the outcomes of recent requests (chatd/rpc/outcome.h). */
+#define REQUESTS_STREAM "sys/requests/"
+#define REQUEST_OUTCOME "o/"   /* o/<hash of the caller and the id> */
+#define REQUESTS_SWEEP "sweep" /* The u64 time at which old outcomes were last forgotten. */
 
 /* Written by `parley cold sweep`. */
 #define COLD_STREAM "sys/cold"

@@ -381,6 +381,7 @@ const struct op_row FILE_OPS[] = {
      .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"until\":1790086400123}"},
 
     {.name = "file.get",
+     .flags = OP_REPEATABLE,
      .guards = GUARD_OWN_MUTE,
      .run = op_file_get,
      .allow = ALLOW_MEMBERS,

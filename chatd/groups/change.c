@@ -293,6 +293,7 @@ static int apply(struct rpc *rpc, struct change *change)
         if (kind->effect != TARGETS_STAY) write_roster(room, txn);
         if (rpc->op->flags & OP_SPEAKS) group_if_not_archived(txn);
         uint64_t work_ns = delivery_ns(room, &txn->txn);
+        txn->decisive = true;
         err = change_commit(change, txn);
         if (err == 0) budget_charge(budgets_payer(&rpc->worker->budgets), work_ns);
         outcome = txn->outcome;

@@ -17,6 +17,7 @@ import { BotEncryption } from './encryption/bot.js';
 import { Memory, Store } from './storage/store.js';
 
 /** @import { CallOptions } from './connection/link.js' */
+/** @import { Call } from './connection/writes.js' */
 /** @import { Fields, Result } from './base/operations.js' */
 
 const FOLLOWED_MAX = 500; // Chats that hello follows again; of others the inbox tells, 200 ms later.
@@ -270,8 +271,8 @@ export class Parley extends Link {
     }
 
     /**
-     * Calls any operation in PROTOCOL.md, and retries until it succeeds or fails permanently. Retries
-     * are safe because operations are idempotent. Do not use this method for `send` with `n`.
+     * Calls any operation in PROTOCOL.md, and retries until it succeeds or fails permanently. It
+     * takes effect once. Do not use this method for `send` with `n`.
      *
      * An edit, reaction, pin or deletion is not retried while its message is in cold history that is
      * unavailable, because later sends would wait too. It rejects with `COLD`, also from send().
@@ -328,10 +329,10 @@ export class Parley extends Link {
      * @returns {Promise<any>}
      */
     insist(op, fields, retryCold, signal, prepare) {
-        const attempt = async () => {
+        const attempt = async (/** @type {Call} */ call) => {
             await prepare?.();
             signal?.throwIfAborted();
-            return this.session.request(op, fields);
+            return this.session.request(op, fields, { call });
         };
         return this.retry(
             attempt,

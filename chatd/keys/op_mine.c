@@ -138,7 +138,7 @@ const struct op_row KEYS_MINE_OPS[] = {
     {.name = "keys.mine",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_keys_mine,
-     .flags = OP_LARGE,
+     .flags = OP_REPEATABLE | OP_LARGE,
      .does = "Returns the user's own encryption identity, devices and secret storage. From then "
              "on, the connection gets the `keys` push.",
      .fields =

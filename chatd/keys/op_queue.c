@@ -314,7 +314,7 @@ const struct op_row KEYS_QUEUE_OPS[] = {
     {.name = "keys.receive",
      .guards = GUARD_ALLOW_MUTED,
      .run = op_keys_receive,
-     .flags = OP_LARGE,
+     .flags = OP_REPEATABLE | OP_LARGE,
      .does = "Returns a page of the to-device messages for one of the user's encryption devices "
              "or dehydrated devices, in order. Reading deletes nothing. From then on, the "
              "connection gets the `keys` push.",

@@ -15,7 +15,7 @@ enum { SWEEP_COUNT = 2 };
 struct ledger_entry {
     UT_hash_handle hh;
     atomic_uint refs, connections;
-    _Atomic uint64_t full_us;
+    _Atomic uint64_t full_us, remembered;
     char key[];
 };
 
@@ -106,6 +106,24 @@ uint64_t ledger_spent_us(const struct ledger_entry *entry, uint64_t now_us)
 {
     uint64_t full_us = entry->full_us;
     return full_us > now_us ? full_us - now_us : 0;
+}
+
+void ledger_remember(struct ledger *ledger, struct slice key, uint64_t number, uint64_t keep_us,
+                     uint64_t now_us)
+{
+    struct ledger_entry *entry = ledger_open(ledger, key, now_us);
+    entry->full_us = now_us + keep_us;
+    entry->remembered = number;
+    ledger_close(entry);
+}
+
+uint64_t ledger_recall(struct ledger *ledger, struct slice key, uint64_t now_us)
+{
+    struct ledger_entry *entry = ledger_open(ledger, key, now_us);
+    uint64_t number = atomic_exchange(&entry->remembered, 0);
+    bool kept = entry->full_us > now_us;
+    ledger_close(entry);
+    return kept ? number : 0;
 }
 
 bool ledger_connect(struct ledger_entry *entry, uint64_t max)

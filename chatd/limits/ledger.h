@@ -28,6 +28,12 @@ uint64_t ledger_take(struct ledger_entry *entry, uint64_t refill_us, uint64_t ca
 /* The time until the bucket is full again. */
 uint64_t ledger_spent_us(const struct ledger_entry *entry, uint64_t now_us);
 
+/* Keep a number for keep_us, for the next caller of ledger_recall with this key. */
+void ledger_remember(struct ledger *ledger, struct slice key, uint64_t number, uint64_t keep_us,
+                     uint64_t now_us);
+/* Return that number and forget it, or return 0 if there is none. */
+uint64_t ledger_recall(struct ledger *ledger, struct slice key, uint64_t now_us);
+
 /* Count one more connection, or return false if the count has already reached `max`. */
 MUST_CHECK bool ledger_connect(struct ledger_entry *entry, uint64_t max);
 void ledger_disconnect(struct ledger_entry *entry);

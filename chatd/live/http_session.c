@@ -284,6 +284,8 @@ static void run_operation(struct worker *worker, struct request *request,
     struct http_session *http = NULL;
     uint64_t i = HELLO + ++worker->visits.asked;
     if (!worker->stop.under_way && frame_line(i, name, fields, &line, &fault) == 0) {
+        if (visitor->deadline_ms != 0)
+            frame_identify(&line, visitor->request_id, visitor->deadline_ms);
         fault.kind = FAULT_RATE;
         http = http_session_get(worker, visitor);
     }
@@ -362,6 +364,7 @@ static void internal_checked(struct permit *permit, int err)
     const struct http_caller visitor = {.token = buf_bytes(&pending->user),
                                         .device = slice_str("errand"),
                                         .kind = CALLER_INTERNAL,
+                                        .deadline_ms = pending->internal->deadline_ms,
                                         .permit = permit};
     struct fault fault = {0};
     if (err == ERR_PERM)

@@ -37,6 +37,8 @@ struct http_caller {
     struct slice origin; /* See conn_origin. */
     uint64_t address;    /* See conn_address. */
     enum caller_kind kind;
+    struct slice request_id; /* Optional, like the deadline: see frame_identify. */
+    int64_t deadline_ms;
     const struct permit *permit; /* For CALLER_INTERNAL, the access check that just succeeded. */
 };
 
@@ -53,6 +55,7 @@ struct internal_request {
     /* Called once, possibly synchronously. `reply` is valid only during the call. */
     void (*done)(struct internal_request *internal, const struct reply *reply);
     struct internal_user *user; /* Optional: filled in on success, before `done` is called. */
+    int64_t deadline_ms;        /* Optional: in cluster time. */
     struct budget *budget;      /* The user's budget while `done` runs; NULL if unknown. */
 };
 /* Run an operation with the permissions of `user`, who need not be connected. It fails with 403 if

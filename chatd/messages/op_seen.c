@@ -199,6 +199,7 @@ const struct op_row SEEN_OPS[] = {
                "           \"recv\":2,\"read\":1,\"more\":false}"},
 
     {.name = "mark.range",
+     .flags = OP_REPEATABLE,
      .guards = GUARD_ALLOW_MUTED,
      .run = op_mark_range,
      .allow = ALLOW_MEMBERS,

@@ -121,6 +121,7 @@ const struct op_row THREAD_OPS[] = {
      .answer = "{\"follow\":true}"},
 
     {.name = "thread.mark",
+     .flags = OP_REPEATABLE,
      .guards = GUARD_ALLOW_MUTED,
      .run = op_thread_mark,
      .allow = ALLOW_MEMBERS,

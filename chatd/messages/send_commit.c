@@ -145,7 +145,8 @@ static void propose(struct sending *sending)
                            .checks = checks,
                            .checks_count = txn.checks_count};
     send->commit.proposed_us = env_now_us(send->call.worker->env);
-    send->commit.request = (struct client_txn){.txn = &txn, .done = committed};
+    send->commit.request = (struct client_txn){
+        .txn = &txn, .expires_ms = send->call.id.deadline_ms, .done = committed};
     client_txn(send->call.worker->client, &send->commit.request);
     free(bulk_memory);
 }

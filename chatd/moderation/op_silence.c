@@ -24,7 +24,7 @@ static int op_user_silence(struct rpc *rpc)
     struct db_txn *txn = db_txn(task, KEY(USER_STREAM, user));
     db_if_absent(txn, slice_str(USER_RANK));
     db_set(txn, slice_str(USER_SILENCE), (struct slice){value, sizeof(value)});
-    err = db_commit(txn);
+    err = db_decide(txn);
     if (err != ERR_REJECTED) return err;
     return rpc_fail(rpc, FAULT_DENIED, "only an operator can silence an administrator");
 }

@@ -44,6 +44,8 @@ enum http_name {
     HTTP_DEVICE,        /* Parley-Device. */
     HTTP_LAST_EVENT_ID, /* Of an event stream. */
     HTTP_ONCE,          /* Idempotency-Key. */
+    HTTP_REQUEST_ID,    /* Parley-Request-Id. */
+    HTTP_DEADLINE,      /* Parley-Deadline. */
     HTTP_COOKIE,
     HTTP_FETCH_SITE,      /* Sec-Fetch-Site. */
     HTTP_FORWARDED_FOR,   /* X-Forwarded-For. */

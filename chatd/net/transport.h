@@ -268,6 +268,8 @@ void conn_inner_free(struct conn *conn);
 /* The path without its query, percent-decoded: compare it with known ones, never hand it to a file
  * system. Lives until the reply. */
 const char *request_path(const struct request *request);
+/* Whether the client has closed its connection, and so no longer waits for the response. */
+bool request_abandoned(const struct request *request);
 
 /* Answer with status, type and a copy of body; request is gone. Does nothing to a client that
  * went away meanwhile. */

@@ -243,7 +243,8 @@ static void allow_page(struct http *http, const struct http_head *head)
         "access-control-allow-methods: GET, POST, HEAD, PATCH, DELETE\r\n"
         "access-control-max-age: 86400\r\n"
         "access-control-allow-headers: authorization, content-type, last-event-id, "
-        "parley-device, range, tus-resumable, upload-length, upload-metadata, upload-offset, "
+        "parley-deadline, parley-device, parley-request-id, range, tus-resumable, upload-length, "
+        "upload-metadata, upload-offset, "
         "x-http-method-override, x-request-id\r\n";
     static const char READ[] =
         "access-control-expose-headers: location, tus-resumable, upload-expires, upload-length, "
@@ -554,6 +555,11 @@ void http_close(struct conn *conn)
 const char *request_path(const struct request *request)
 {
     return request->path;
+}
+
+bool request_abandoned(const struct request *request)
+{
+    return request->conn == NULL || link_peer_closed(request->conn);
 }
 
 /* A body that was not taken is in the way of another request. */

@@ -299,8 +299,9 @@ ssize_t link_read(struct conn *conn, void *to, size_t bytes);
 ssize_t link_peek(struct conn *conn, void *to, size_t bytes); /* They are still to be read. */
 /* How many bytes the socket took, or one of these. After LINK_LATER the same bytes come first. */
 ssize_t link_write(struct conn *conn, const struct iovec *parts, size_t count);
-void link_end(struct conn *conn);   /* We send no more. */
-void link_close(struct conn *conn); /* None is fine. */
+void link_end(struct conn *conn);               /* We send no more. */
+bool link_peer_closed(const struct conn *conn); /* Even if some of its bytes are unread. */
+void link_close(struct conn *conn);             /* None is fine. */
 /* End the link, and pass its descriptor and its TLS session, if any, to the caller. */
 MUST_CHECK int link_give(struct conn *conn, struct ssl_st **tls);
 /* As link_read and link_write, for such a session. They handle at most one record. */

@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -172,6 +173,12 @@ void link_end(struct conn *conn)
 {
     if (conn->link->tls != NULL) link_tls_shutdown(conn->link->tls);
     shutdown(conn->link->fd, SHUT_WR);
+}
+
+bool link_peer_closed(const struct conn *conn)
+{
+    struct pollfd socket = {.fd = conn->link->fd, .events = POLLRDHUP};
+    return poll(&socket, 1, 0) == 1;
 }
 
 static void poll_closed(uv_handle_t *handle)

@@ -99,7 +99,7 @@ static int store_given(struct rpc *rpc)
         if (slice_equal(buf_bytes(json), slice_str(PREFS[i].absent))) json->len = 0;
         db_set_or_drop(txn, slice_str(PREFS[i].key), buf_bytes(json));
     }
-    return txn->txn.sets_count == 0 ? 0 : db_commit(txn);
+    return txn->txn.sets_count == 0 ? 0 : db_decide(txn);
 }
 
 static int op_me_prefs(struct rpc *rpc)

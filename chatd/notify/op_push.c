@@ -129,6 +129,7 @@ static int write_prefs(struct rpc *rpc, const struct prefs *given, struct slice 
     if (digests) secret_make(secret);
     if (arg_given(args, "mail") && digests != wants_digests(rows))
         db_set_or_drop(txn, slice_str(USER_DIGEST), slice_str(secret));
+    txn->decisive = true;
     return digests ? intent_commit(txn, subscriber_intent(true)) : db_commit(txn);
 }
 
@@ -285,7 +286,7 @@ static int op_push_drop(struct rpc *rpc)
 {
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
     db_drop(txn, db_name(rpc->task, USER_PUSH_DEVICE, rpc->device));
-    int err = db_commit(txn);
+    int err = db_decide(txn);
     return err == ERR_NO_STREAM ? 0 : err;
 }
 

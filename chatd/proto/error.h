@@ -2,7 +2,8 @@
  *
  * A fault is a client's or a cluster's, never ours to crash on. Its kind gives the code, the
  * stable name t, and whether the same request may be sent again unchanged; msg is for people.
- * Format: PROTOCOL.md. Kinds may be added; names and codes never change. */
+ * Format: PROTOCOL.md. Kinds may be added at the end, because their numbers are stored
+ * (chatd/rpc/outcome.h); names and codes never change. */
 #ifndef CHATD_PROTO_ERROR_H_
 #define CHATD_PROTO_ERROR_H_
 
@@ -47,7 +48,8 @@
     X(503, BOT, false, "the bot did not respond")                                               \
     X(503, LDAP, false, "the company directory is unavailable: try again later")                \
     X(504, UNKNOWN, true, "the outcome is unknown: send the same request again, unchanged")     \
-    X(507, FULL, true, "nothing was changed because the cluster's disks are full")
+    X(507, FULL, true, "nothing was changed because the cluster's disks are full")              \
+    X(503, EXPIRED, true, "nothing was changed because the request's deadline has passed")
 
 enum fault_kind {
 #define X(code, name, retry, text) FAULT_##name,
@@ -66,6 +68,7 @@ struct fault {
     enum fault_kind kind;
     uint32_t after_ms;         /* When to try again; 0: not said. */
     int64_t until_ms;          /* It lasts until then, since 1970; 0: not said. */
+    bool unsafe_retry;         /* Overrides the kind: a retry might repeat the effect. */
     char msg[FAULT_MSG_BYTES]; /* Empty: the kind's own text. May hold the client's bytes. */
 };
 

@@ -11,7 +11,12 @@
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 
-enum { LINE_BYTES = 64 }; /* More than frame_line puts around name and fields. */
+enum {
+    LINE_BYTES = 64, /* More than frame_line puts around name and fields. */
+    /* The id is also the key that encrypts the stored response, so it must be hard to guess. */
+    REQUEST_ID_TEXT_MIN = 16,
+    REQUEST_ID_TEXT_MAX = 128,
+};
 
 int frame_split(struct slice text, struct slice lines[FRAME_LINES_MAX], size_t *count,
                 struct fault *fault)
@@ -73,13 +78,35 @@ static void rescue_id(struct slice line, struct op_id *id)
     json_decref(value);
 }
 
+static bool is_envelope(const char *key)
+{
+    return strcmp(key, "i") == 0 || strcmp(key, "must") == 0 || strcmp(key, "id") == 0 ||
+           strcmp(key, "deadline") == 0;
+}
+
+static int read_identity(const struct value *line, struct op *op, struct fault *fault)
+{
+    const struct value *id = value_member(line, "id"), *deadline = value_member(line, "deadline");
+    op->request_id = value_string(id);
+    op->id.deadline_ms = value_integer(deadline);
+    if (value_given(id) &&
+        (op->request_id.len < REQUEST_ID_TEXT_MIN || op->request_id.len > REQUEST_ID_TEXT_MAX))
+        return fault_set(fault, FAULT_FIELD,
+                         "a request's id must be a random string of %d to %d bytes",
+                         REQUEST_ID_TEXT_MIN, REQUEST_ID_TEXT_MAX);
+    if (value_given(deadline) && op->id.deadline_ms <= 0)
+        return fault_set(fault, FAULT_FIELD,
+                         "a request's deadline must be a time in milliseconds since 1970");
+    return 0;
+}
+
 static int find_op(const struct value *line, op_known_cb known, void *arg, struct op *op,
                    struct fault *fault)
 {
     const char *unknown = NULL;
     for (const struct value *member = NULL; (member = value_next(line, member)) != NULL;) {
         const char *key = member->key;
-        if (strcmp(key, "i") == 0 || strcmp(key, "must") == 0) continue;
+        if (is_envelope(key)) continue;
         if (!known(arg, key)) {
             if (unknown == NULL) unknown = key;
             continue;
@@ -109,7 +136,7 @@ static int read_op(const struct value *line, op_known_cb known, void *arg, struc
     if (find_op(line, known, arg, op, fault) != 0) return -1;
     if (op->name != NULL && !value_is(op->args, VALUE_OBJECT))
         return fault_set(fault, FAULT_FIELD, "%s must be an object", op->name);
-    return 0;
+    return read_identity(line, op, fault);
 }
 
 /* around: objects that text stands in. NULL: *fault says why it is refused. Strings may hold
@@ -167,6 +194,14 @@ int frame_line(uint64_t i, const char *name, struct slice fields, struct buf *li
     return 0;
 }
 
+void frame_identify(struct buf *line, struct slice request_id, int64_t deadline_ms)
+{
+    line->len--;
+    if (request_id.data != NULL) out_key_string(line, "id", request_id);
+    out_key_uint(line, "deadline", (uint64_t)deadline_ms);
+    out_object_end(line);
+}
+
 void op_free(struct op *op)
 {
     values_free(&op->values);
@@ -195,7 +230,7 @@ void reply_err(struct buf *out, struct op_id id, const struct fault *fault, stru
     out_key_uint(out, "code", (uint64_t)fault_code(fault->kind));
     out_key_string(out, "t", slice_str(fault_name(fault->kind)));
     out_key_string(out, "msg", slice_str(fault_text(fault)));
-    out_key_bool(out, "retry", fault_retry(fault->kind));
+    out_key_bool(out, "retry", fault_retry(fault->kind) && !fault->unsafe_retry);
     if (fault->after_ms > 0) out_key_uint(out, "after_ms", fault->after_ms);
     if (fault->until_ms > 0) out_key_uint(out, "until", (uint64_t)fault->until_ms);
     if (more.len > 0) out_raw(out, more);

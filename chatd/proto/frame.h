@@ -16,8 +16,9 @@
 /* The number by which a client knows its request. */
 struct op_id {
     bool given;
-    uint64_t i;       /* Below 2^53. */
-    const char *name; /* Of its operation, once that is known. Static storage. */
+    uint64_t i;          /* Below 2^53. */
+    const char *name;    /* Of its operation, once that is known. Static storage. */
+    int64_t deadline_ms; /* In cluster time: its writes are refused afterwards. 0: none. */
 };
 
 /* One operation. All zeroes is one without values; op_free ends it. */
@@ -26,6 +27,7 @@ struct op {
     const char *name;         /* In values. NULL: an empty object, nothing to do. */
     const struct value *args; /* An object; in values. */
     const struct value *must; /* Names that have to be understood, or NULL; in values. */
+    struct slice request_id;  /* The `id` that its retries share, or empty; in values. */
     struct values values;     /* Owned. */
 };
 
@@ -49,6 +51,9 @@ void op_free(struct op *op);
  * operation's. */
 MUST_CHECK int frame_line(uint64_t i, const char *name, struct slice fields, struct buf *line,
                           struct fault *fault);
+
+/* Add an `id`, unless its data is NULL, and a `deadline` to what frame_line has written. */
+void frame_identify(struct buf *line, struct slice request_id, int64_t deadline_ms);
 
 /* Answers, appended to out as one object without the end of its line. */
 

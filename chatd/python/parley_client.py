@@ -34,6 +34,7 @@ import mimetypes
 import os
 import random
 import re
+import selectors
 import socket
 import sqlite3
 import threading
@@ -51,6 +52,8 @@ from urllib.parse import quote, urlsplit
 __all__ = ["Action", "Appended", "Closed", "Message", "Parley", "Record", "Refused", "Streams"]
 
 ANSWER_S = 15  # A front-end answers within 10 s.
+ATTEMPT_S = 10  # After this long, the server no longer lets an attempt take effect.
+CLOCK_SLACK_S = 1
 SILENT_S = 60  # It says something every 25 s.
 PAUSE_FIRST_S = 0.1
 PAUSE_LAST_S = 10
@@ -66,6 +69,8 @@ ROTATION_S = 60  # How long a token function may take to return a namespace's ne
 SAVE_EVERY_S = 1  # How often a consumer commits, and renews its lease.
 SAVE_TIMEOUT_S = 10  # For a commit in the background or on a stop.
 STUCK_S = 300  # An instance that spends this long on one record loses its streams.
+# The server keeps no record of these refusals of send and stream.append, and their causes can end.
+PASSING_REFUSALS = ("DENIED", "NOCHAT", "MUTED", "QUOTA", "HEAD")
 
 _Json = dict[str, Any]
 _Result = TypeVar("_Result")
@@ -118,6 +123,12 @@ def _is_wrong_address(error: Exception) -> bool:
     if isinstance(error, _NotParley):
         return error.status < 500 and error.status not in (408, 425, 429)
     return getattr(error, "reason", "") in ("CERTIFICATE_VERIFY_FAILED", "WRONG_VERSION_NUMBER")
+
+
+def _is_readable(sock: socket.socket) -> bool:
+    with selectors.DefaultSelector() as selector:
+        selector.register(sock, selectors.EVENT_READ)
+        return bool(selector.select(0))
 
 
 def _is_restore(refused: Refused) -> bool:
@@ -188,7 +199,6 @@ class _Link:
     """Requests to any front-end, with retries, a timeout and cancellation."""
 
     _rotation_s = 0  # How long a token function is asked again while its tokens are refused.
-    _version_probe = "user.batch"  # See _check_version().
 
     def __init__(self, url: str | Iterable[str], token: str | Callable[[], str], patience: float | None) -> None:
         self._urls: list[str] = []
@@ -208,7 +218,8 @@ class _Link:
         self._pid = os.getpid()
         self._closed = False
         self._reached = False  # A front-end has responded, so the URL is right.
-        self._supported_urls: set[str] = set()  # The front-ends that are known to run version 0.5 or later.
+        self._supported_urls: set[str] = set()  # The front-ends that are known to run version 0.6 or later.
+        self._clock_s = 0.0  # The cluster time minus time.monotonic().
         self._restored = False  # A request has failed because of a restore since the last hello.
         self._unauthorized: Refused | None = None  # Set while the token is refused.
 
@@ -317,17 +328,15 @@ class _Link:
         return connection
 
     def _check_version(self, url: str) -> None:
-        """Responses do not name the server's version, so try an operation that 0.5 added. Without its fields, the
-        request is refused at once, even while the nodes are unreachable."""
-        try:
-            with closing(self._connect(url)) as connection:
-                self._ask(connection, self._version_probe, {}).read()
-        except Refused as refused:
-            if refused.t == "OP":
-                raise _refused(0, "VERSION", f"the server at {url} is too old: upgrade it to Parley 0.5 or later, "
-                               "and run `parley cluster upgrade`") from None
-            if refused.code == 401 or refused.err.get("retry"):
-                raise
+        """Get the cluster time, which the first deadline needs. Only version 0.6 and later report it. Without its
+        field, the request is refused at once, even while the nodes are unreachable."""
+        with closing(self._connect(url)) as connection:
+            response = self._send(connection, "stream.info", {}, {})
+            error = _error_of(response)
+        if "Parley-Time" not in response.headers:
+            if not isinstance(error, Refused) or error.code == 401 or error.err.get("retry"):
+                raise error
+            raise _refused(0, "VERSION", f"the server at {url} is too old: upgrade it to Parley 0.6 or later")
         self._supported_urls.add(url)
 
     def _authorization(self) -> dict[str, str]:
@@ -335,23 +344,64 @@ class _Link:
             raise _refused(401, "AUTH", "the token is not valid: it is empty or too long, or contains whitespace")
         return {"Authorization": f"Bearer {self._token}"}
 
-    def _post(self, op: str, fields: _Json, wait_s: float = 0) -> _Json:
+    def _request(self, op: str, fields: _Json, retry_cold: bool = True, wait_s: float = 0) -> _Json:
+        """Make one request. Its attempts share an id, and each has its own deadline."""
+        request_id = uuid.uuid4().hex
+        open_until = 0.0  # Until then, an attempt without an answer may still take effect.
+
+        def attempt() -> _Json:
+            nonlocal open_until
+            connection = self._keep_connected()
+            sent, earlier_until = time.monotonic(), open_until
+            open_until = sent + ATTEMPT_S + CLOCK_SLACK_S
+            identity = {"Parley-Request-Id": request_id,
+                        "Parley-Deadline": str(round((sent + self._clock_s + ATTEMPT_S) * 1000))}
+            try:
+                return self._post(connection, op, fields, wait_s, identity)
+            except Refused as refused:
+                if refused.t != "UNKNOWN":
+                    open_until = earlier_until
+                # A refusal that has used up a number also stops the earlier attempts.
+                uses_number = refused.err.get("used") or (refused.t == "HEAD" and "n" in fields)
+                if op in ("send", "stream.append") and refused.t in PASSING_REFUSALS and not uses_number \
+                        and sent < open_until:
+                    raise Refused({**refused.err, "retry": True, "after_ms": (open_until - sent) * 1000}) from None
+                raise
+
+        return self._insist(attempt, retry_cold, wait_s)
+
+    def _keep_connected(self) -> http.client.HTTPConnection:
+        """An idle connection is readable only if the server has closed it."""
+        if self._connection and self._connection.sock and _is_readable(self._connection.sock):
+            self._disconnect()
         if not self._connection or not self._connection.sock:
             self._connection = self._connect()
-        self._connection.sock.settimeout(self._timeout(ANSWER_S + wait_s))
-        text = self._ask(self._connection, op, fields).read()
+        return self._connection
+
+    def _post(self, connection: http.client.HTTPConnection, op: str, fields: _Json, wait_s: float = 0,
+              headers: dict[str, str] | None = None) -> _Json:
+        connection.sock.settimeout(self._timeout(ANSWER_S + wait_s))
+        text = self._ask(connection, op, fields, headers).read()
         try:
             return cast(_Json, json.loads(text))
         except ValueError:
             raise _NotParley(200) from None
 
-    def _ask(self, connection: http.client.HTTPConnection, op: str, fields: _Json) -> http.client.HTTPResponse:
+    def _ask(self, connection: http.client.HTTPConnection, op: str, fields: _Json,
+             headers: dict[str, str] | None = None) -> http.client.HTTPResponse:
         """Return the response, unless it is an error."""
+        response = self._send(connection, op, fields, headers or {})
+        if response.status != 200 or response.headers.get_content_type() == "text/html":
+            raise _error_of(response)
+        return response
+
+    def _send(self, connection: http.client.HTTPConnection, op: str, fields: _Json,
+              headers: dict[str, str]) -> http.client.HTTPResponse:
         # An unpaired surrogate becomes a JSON escape, which the server refuses.
         body = json.dumps(fields, ensure_ascii=False).encode(errors="backslashreplace")
         if len(body) > REQUEST_BYTES_MAX:  # The server may hang up before its refusal can be read.
             raise _refused(413, "BIG", f"a request must not exceed 64 KiB, but this one has {len(body)} bytes")
-        headers = {**self._authorization(), "Content-Type": "application/json"}
+        headers = {**headers, **self._authorization(), "Content-Type": "application/json"}
         connection.request("POST", f"/v1/{quote(op)}", body, headers)
         try:
             response = connection.getresponse()
@@ -359,8 +409,8 @@ class _Link:
             if isinstance(error, ConnectionError) or "HTTP/".startswith(str(error)[:5]):
                 raise  # The response was cut off.
             raise _NotHttp("the response is not HTTP, so this is not a front-end's port") from None
-        if response.status != 200 or response.headers.get_content_type() == "text/html":
-            raise _error_of(response)
+        if response.headers.get("Parley-Time", "").isdecimal():
+            self._clock_s = int(response.headers["Parley-Time"]) / 1000 - time.monotonic()
         return response
 
 
@@ -429,7 +479,7 @@ class Parley(_Link):
     def request(self, op: str, **fields: Any) -> _Json:
         """Call any operation in PROTOCOL.md, and retry until it succeeds or fails permanently.
 
-        Retries are safe because operations are idempotent. An edit, reaction, pin or deletion is not retried
+        It takes effect once. An edit, reaction, pin or deletion is not retried
         while its message is in cold history that is unavailable: it raises Refused with `t` set to "COLD".
         """
         retry_cold = op != "send" or fields.get("k", "msg") == "msg"
@@ -438,12 +488,12 @@ class Parley(_Link):
             # Outside events(), the epoch of a seq is unknown.
             if_epoch = self._if_epoch if has_seq or not self._epoch else {"if_epoch": self._epoch}
             try:
-                return self._insist(lambda: self._post(op, {**fields, **if_epoch}), retry_cold)
+                return self._request(op, {**fields, **if_epoch}, retry_cold)
             except Refused as refused:
                 if not _is_restore(refused) or has_seq:
                     raise
             self._save_restored_position(fields["c"])
-        return self._insist(lambda: self._post(op, fields), retry_cold)
+        return self._request(op, fields, retry_cold)
 
     def upload(self, to: str, file: bytes | str | os.PathLike[str] | BinaryIO, name: str = "",
                mime: str = "") -> _Json:
@@ -576,7 +626,8 @@ class Parley(_Link):
     def _upload_chunk(self, file: str, offset: int, chunk: bytes) -> int:
         """Return the offset at which to continue. An earlier attempt may have stored a part of the chunk."""
         path, tus = f"/v1/files/{file}", {"Tus-Resumable": "1.0.0"}
-        self._post("file.get", {"id": file, "upload": True})  # Unlike HEAD and PATCH, it always delivers its refusal.
+        # Unlike HEAD and PATCH, this always delivers its refusal.
+        self._post(self._keep_connected(), "file.get", {"id": file, "upload": True})
         with self._transfer("HEAD", path, tus) as response:
             stored = int(response.headers["Upload-Offset"])
         if stored != offset:
@@ -647,7 +698,7 @@ class Parley(_Link):
         return True
 
     def _request_unless_cold(self, op: str, **fields: Any) -> _Json:
-        return self._insist(lambda: self._post(op, {**fields, **self._if_epoch}), retry_cold=False)
+        return self._request(op, {**fields, **self._if_epoch}, retry_cold=False)
 
     def _read(self, chat: str, hot: bool) -> Iterator[_Json]:
         """A page of a chat's events, from the last one that was handled on."""
@@ -1042,7 +1093,6 @@ class Streams(_Link):
     that record. So does a plain number that this instance returned, until it reads the restored stream."""
 
     _rotation_s = ROTATION_S
-    _version_probe = "stream.renew"
 
     def __init__(self, url: str | Iterable[str], token: str | Callable[[], str],
                  patience: float | None = None) -> None:
@@ -1186,11 +1236,7 @@ class Streams(_Link):
                             **self._epochs.fields(stream, "trim", trim))
 
     def delete(self, stream: str, expect: int | str | None = None) -> None:
-        """Delete a stream with its keys and consumers, or raise "HEAD" if its last position is not expect. The
-        default is the position when the call begins, so that a retry cannot delete newer records."""
-        if expect is None:
-            info = self.request("stream.info", stream=stream)
-            expect = f"{info['last']}@{info['epoch']}"
+        """Delete a stream with its keys and consumers, or raise "HEAD" if its last position is not expect."""
         self.request("stream.delete", stream=stream, **self._epochs.fields(stream, "expect", expect))
 
     def request(self, op: str, **fields: Any) -> _Json:
@@ -1203,19 +1249,16 @@ class Streams(_Link):
     def _clone(self) -> Streams:
         clone = Streams(tuple(self._urls), self._token, min(self._patience or SAVE_TIMEOUT_S, SAVE_TIMEOUT_S))
         clone._ask_token, clone._renews, clone._reached = self._ask_token, self._renews, True
-        clone._supported_urls = self._supported_urls
+        clone._supported_urls, clone._clock_s = self._supported_urls, self._clock_s
         return clone
 
     def _call(self, op: str, fields: _Json, wait_s: float = 0) -> _Json:
-        def attempt() -> _Json:
-            try:
-                return self._post(op, fields, wait_s)
-            except Refused as refused:
-                if _is_restore(refused):
-                    self._epochs.reported(fields.get("stream", ""))
-                raise
-
-        return self._insist(attempt, wait_s=wait_s)
+        try:
+            return self._request(op, fields, wait_s=wait_s)
+        except Refused as refused:
+            if _is_restore(refused):
+                self._epochs.reported(fields.get("stream", ""))
+            raise
 
     def _poll(self, op: str, fields: _Json, wait_s: int) -> _Json:
         began = time.monotonic()

@@ -4,6 +4,7 @@ target_sources(parley_chat PRIVATE
   ignored.c
   objects.c
   openapi.c
+  outcome.c
   permission.c
   reading.c
   reference.c

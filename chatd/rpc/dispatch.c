@@ -6,6 +6,7 @@
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/ignored.h"
+#include "chatd/rpc/outcome.h"
 #include "chatd/rpc/rpc_impl.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"
@@ -28,6 +29,8 @@ static void refuse_with(struct session *session, struct slice line, struct op_id
         out_key_bool(&more, "used", false);
         out_key_uint(&more, "n", number > 0 && number < (uint64_t)INT_MAX_53 ? number - 1 : 0);
     }
+    if (fault->kind == FAULT_EXPIRED)
+        out_key_uint(&more, "now", (uint64_t)client_time_ms(session->worker->client));
     if (reason != NULL) out_key_string(&more, "reason", slice_str(reason));
     session_refuse(session, id, fault, buf_bytes(&more));
     buf_free(&more);
@@ -58,6 +61,23 @@ static bool check_epoch(const struct session *session, const struct op *op, stru
     else
         return true;
     return false;
+}
+
+/* Give a write the default deadline, or check its own. Either error may come from a wrong idea of
+ * the cluster time, so the refusal has that time. */
+static bool check_deadline(const struct session *session, const struct op_row *row,
+                           struct op_id *id, struct fault *fault)
+{
+    int64_t now_ms = client_time_ms(session->worker->client);
+    if (row->guards & GUARD_READ_ONLY)
+        id->deadline_ms = 0;
+    else if (id->deadline_ms == 0)
+        id->deadline_ms = now_ms + REQUEST_DEADLINE_MS;
+    else if (id->deadline_ms < now_ms + REQUEST_DEADLINE_MS_MIN)
+        *fault = (struct fault){.kind = FAULT_EXPIRED};
+    else if (id->deadline_ms > now_ms + REQUEST_DEADLINE_MS_MAX)
+        (void)fault_set(fault, FAULT_EXPIRED, "the deadline is more than a minute after `now`");
+    return fault->kind != FAULT_EXPIRED;
 }
 
 /* A namespace has no user, and a user has no namespace, so no handler can serve both. */
@@ -99,7 +119,8 @@ void dispatch_line(struct session *session, struct slice line, op_finder find)
         refuse(session, line, op.id, &fault);
     } else if (session->calls.count >= SESSION_CALLS_MAX)
         refuse(session, line, op.id, &(struct fault){.kind = FAULT_RATE});
-    else if (!check_namespace(session, row, &fault) || !guard_check_mute(row, session, &fault))
+    else if (!check_namespace(session, row, &fault) || !guard_check_mute(row, session, &fault) ||
+             !check_deadline(session, row, &op.id, &fault))
         refuse(session, line, op.id, &fault);
     else if (!(row->flags & OP_OWN_RATE) && !rate_request(session, &fault))
         refuse(session, line, op.id, &fault);

@@ -539,6 +539,7 @@ static const struct op_object OBJECTS[] = {
          ALWAYS("retry", "bool", "whether the same request may succeed later"),
          MAYBE("after_ms", "int", "how long to wait before retrying"),
          MAYBE("until", "time", "the time at which the restriction ends; only for a `MUTED` error"),
+         MAYBE("now", "time", "for `EXPIRED`: the cluster time"),
          MAYBE("users", "user[]", "for `NOKEYS`: the users who have not set up encryption"),
          MAYBE("missed", "bool",
                "for `BOT` from `action`: `true` if the bot certainly did not get the click"),

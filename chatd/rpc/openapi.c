@@ -16,6 +16,9 @@ static const char HEAD[] =
 static const char COMPONENTS[] =
     "},\n\"components\":{\n"
     "\"securitySchemes\":{\"token\":{\"type\":\"http\",\"scheme\":\"bearer\"}},\n"
+    "\"parameters\":{\"id\":{\"name\":\"Parley-Request-Id\",\"in\":\"header\",\"description\":\"A "
+    "random string that all attempts of a request share, so that it takes effect once.\","
+    "\"schema\":{\"type\":\"string\",\"minLength\":16,\"maxLength\":128}}},\n"
     "\"schemas\":{";
 
 /* Fields that the dispatcher accepts in every request. */
@@ -134,9 +137,12 @@ static json_t *path_of(const struct op_row *row)
                                 content_of(row->name, ".response"));
     json_t *failure =
         json_pack("{s:s, s:o}", "description", "Failure", "content", content_of("error", ""));
-    return json_pack("{s:{s:s, s:s, s:o, s:{s:o, s:o}}}", "post", "operationId", row->name,
-                     "description", row->does, "requestBody", body, "responses", "200", success,
-                     "default", failure);
+    json_t *parameters = op_keeps_outcome(row) || strcmp(row->name, "stream.append") == 0
+                             ? json_pack("[{s:s}]", "$ref", "#/components/parameters/id")
+                             : NULL;
+    return json_pack("{s:{s:s, s:s, s:o*, s:o, s:{s:o, s:o}}}", "post", "operationId", row->name,
+                     "description", row->does, "parameters", parameters, "requestBody", body,
+                     "responses", "200", success, "default", failure);
 }
 
 static int append_text(const char *text, size_t bytes, void *out)

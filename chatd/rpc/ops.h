@@ -41,6 +41,8 @@ enum op_flags {
     /* It needs a namespace's token, which works for no other row (chatd/streams/tenant.h). */
     OP_NAMESPACE = 1 << 12,
     OP_CONSUMER = 1 << 13, /* It writes only a consumer's state, so a read-only token may. */
+    /* A late or repeated copy undoes nothing, so its outcome is not kept (outcome.h). */
+    OP_REPEATABLE = 1 << 14,
 };
 
 /* A table ends with a row of zeroes. A route needs only a name and a handler; with fields, its body
@@ -82,6 +84,14 @@ struct op_row {
 static inline bool op_is_route(const struct op_row *row)
 {
     return row->name[0] == '/';
+}
+
+/* Whether a request with an id has its outcome kept (outcome.h). A `start` handler must see to that
+ * itself, and what belongs to a WebSocket has to be done again on the next one. */
+static inline bool op_keeps_outcome(const struct op_row *row)
+{
+    return row->start == NULL && !(row->guards & GUARD_READ_ONLY) &&
+           !(row->flags & (OP_REPEATABLE | OP_WEBSOCKET | OP_INSTANT));
 }
 
 /* Whether the response lists the request's unknown fields (ignored.h). */

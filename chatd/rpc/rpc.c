@@ -1,10 +1,12 @@
 /* chatd/rpc/rpc.c -- the request lifecycle that sessions and HTTP routes share; see rpc.h.
  *
- *     parse and validate -> wait in queues -> check guards -> run handler -> respond -> free
+ *     parse and validate -> wait in queues -> claim the id -> check guards -> run handler ->
+ * respond
  *
  * rpc_session.c and rpc_route.c decide what a request waits for, and send its response. */
 #include "chatd/db/audit.h"
 #include "chatd/rpc/ignored.h"
+#include "chatd/rpc/outcome.h"
 #include "chatd/rpc/rpc_impl.h"
 
 /* ---- creating and parsing a request ---- */
@@ -81,7 +83,7 @@ static void rpc_main(struct task *task, void *arg)
 {
     struct rpc_impl *impl = arg;
     (void)task;
-    finish(impl, guard_run(&impl->rpc));
+    finish(impl, outcome_run(&impl->rpc, guard_run));
 }
 
 void rpc_run(struct rpc_impl *impl)
@@ -120,8 +122,10 @@ struct reply rpc_call(struct task *task, struct worker *worker, struct slice use
                       struct slice fields)
 {
     struct internal_call call = {.internal.done = call_answered, .task = task};
+    call.internal.deadline_ms = task->request.expires_ms;
     if (task->scheduler->stopped) return (struct reply){.status = fault_code(FAULT_NOLEADER)};
     internal_request_run(worker, &call.internal, user, name, fields);
     (void)task_wait(task);
+    task->request.in_doubt |= call.reply.status == fault_code(FAULT_UNKNOWN);
     return call.reply;
 }

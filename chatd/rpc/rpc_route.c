@@ -9,6 +9,7 @@
  * client_level, client_epoch and client_partitions. The same holds for operations, because a
  * session is admitted only after a read, and for background jobs (worker.c). */
 #include "chatd/net/http_head.h"
+#include "chatd/rpc/outcome.h"
 #include "chatd/rpc/rpc_impl.h"
 #include "log/base/bytes.h"
 
@@ -88,7 +89,12 @@ static void start(struct rpc_impl *impl)
 {
     struct rpc *rpc = &impl->rpc;
     int err = 0;
-    if (rpc->op->fields != NULL && rpc->worker->stop.under_way)
+    /* A login may wait for a directory or a provider, so routes get the longest deadline. */
+    rpc->task->request.expires_ms = client_time_ms(rpc->worker->client) + REQUEST_DEADLINE_MS_MAX;
+    if (rpc->http->post && http_head_field(rpc->http->head, HTTP_ONCE).len == 0 &&
+        request_abandoned(rpc->request))
+        err = ERR_CANCELED;
+    else if (rpc->op->fields != NULL && rpc->worker->stop.under_way)
         err = rpc_fail(rpc, FAULT_NOLEADER, "this server is shutting down: try again");
     else if (rpc->op->fields != NULL)
         err = parse_body(impl);

@@ -5,6 +5,7 @@
  * concurrency pool, and for a slot among the user's running handlers. It gets a coroutine stack
  * only after these waits. */
 #include "chatd/db/preview.h"
+#include "chatd/rpc/outcome.h"
 #include "chatd/rpc/rpc_impl.h"
 
 enum {
@@ -126,6 +127,12 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
     impl->call.orphaned = orphaned;
     if (op->flags & OP_COMPRESS) impl->call.compression = COMPRESS_ALL;
     int err = rpc_parse(impl, op->name, buf_bytes(copy));
+    rpc->task->request.expires_ms = id.deadline_ms;
+    if (impl->op.request_id.len > 0 && op_keeps_outcome(op)) {
+        uint8_t *hash = task_alloc(rpc->task, SHA_BYTES);
+        outcome_hash_id(session, impl->op.request_id, hash);
+        rpc->task->request.id = (struct slice){hash, SHA_BYTES};
+    }
     call_holds(&impl->call, line.len + values_bytes(&impl->op.values));
     if (err != 0) {
         rpc_end(impl, err);

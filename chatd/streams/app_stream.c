@@ -171,6 +171,7 @@ int app_stream_retain(struct task *task, struct app_stream stream, struct app_re
      * space even if this process crashes. */
     db_set(flag, db_name(task, CATALOG_SHRINKS, stream.name), slice_str(VALUE_SET));
     err = app_txn_commit(flag);
+    txn->decisive = true;
     return err != 0 ? err : app_txn_commit(txn);
 }
 

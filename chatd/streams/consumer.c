@@ -67,6 +67,7 @@ static int try_commit(struct task *task, void *arg)
     struct stored_consumer stored;
     int err = consumer_load(task, commit->stream, consumer->name, &stored);
     if (err != 0) return err;
+    stored.txn->decisive = true;
     if (commit->how != APP_COMMIT_ADVANCE)
         db_drop(stored.txn, db_name(task, APP_LEASE, consumer->name));
     if (commit->how == APP_COMMIT_REMOVE) {

@@ -33,6 +33,7 @@ static int empty_stream(struct task *task, struct slice path, const seq_t *expec
     }
     db_put(txn, (struct txn_set){.key = slice_str(APP_DELETED), .flags = TXN_SET_STAMP});
     txn->txn.trim = txn->txn.forget = txn->txn.forget_producers = INT64_MAX;
+    txn->decisive = true;
     err = app_txn_commit(txn);
     return err == ERR_REJECTED && txn->outcome.failed >= lease_checks ? ERR_BUSY : err;
 }

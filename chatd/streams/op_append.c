@@ -3,7 +3,8 @@
  * An append waits until its stream is in the catalog, and then commits one transaction. Only two
  * error paths need a read:
  * - For a HEAD error, the handler reads the stream's last seq and reports it.
- * - Over the quota, the handler reads the producer's last number to recognize a retry.
+ * - Over the quota, the handler looks for the request's outcome and the producer's last number, to
+ *   recognize a retry.
  *
  * With `keys`, the request holds many appends, and the response may cover only the leading ones.
  * Whatever the store cannot decide for several keys is handled as an append of just the first. */
@@ -12,10 +13,13 @@
 #include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
 #include "chatd/rpc/ops.h"
+#include "chatd/rpc/outcome.h"
 #include "chatd/streams/fields.h"
 #include "chatd/streams/op_history.h"
 #include "chatd/streams/tenant_streams.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
+#include "log/base/pack.h"
 
 /* The limit on one namespace's in-flight appends on one worker. It leaves the rest of the log
  * client's queue free for chats. */
@@ -31,6 +35,7 @@ struct append {
     struct txn_key *keys; /* NULL, or the keys followed by their producer names. */
     size_t held_bytes;
     unsigned tries;
+    uint8_t identity[SHA_BYTES]; /* The storage for txn.request. */
     struct txn_record records[];
 };
 
@@ -150,10 +155,13 @@ static void committed(struct client_txn *request, int err, const struct outcome 
     if (err != 0) {
         fault = stream_fault(err);
         if (after_ms > 0) fault.after_ms = after_ms;
-        if (fault.kind == FAULT_UNKNOWN && append->txn.n == 0 && append->keys == NULL)
-            (void)fault_set(&fault, FAULT_UNKNOWN,
-                            "the outcome is unknown, and without key or producer a retry may "
-                            "append the records twice");
+        if (fault.kind == FAULT_UNKNOWN && append->txn.n == 0 && append->keys == NULL &&
+            append->txn.request.len == 0)
+            fault = (struct fault){.kind = FAULT_UNKNOWN,
+                                   .unsafe_retry = true,
+                                   .msg =
+                                       "the outcome is unknown, and without key or producer a "
+                                       "retry may append the records twice"};
         refuse(append, fault, NULL, 0);
     } else if (outcome->status == ERR_EXISTS && outcome->failed < append->txn.keys_count) {
         take_keys(append, append->tries++ == 0 ? outcome->failed : 1);
@@ -168,7 +176,8 @@ static void committed(struct client_txn *request, int err, const struct outcome 
     } else if (outcome->status == 0) {
         acknowledge(append, outcome);
     } else if (outcome->status == ERR_REUSED && append->parts.producer.len == 0) {
-        (void)fault_set(&fault, FAULT_REUSED, "key was already used with different records");
+        (void)fault_set(&fault, FAULT_REUSED,
+                        "this key or id was already used with different records");
         refuse(append, fault, NULL, 0);
     } else if (outcome->status != ERR_REJECTED) {
         refuse(append, stream_fault(outcome->status), "n", outcome->last_n);
@@ -178,6 +187,43 @@ static void committed(struct client_txn *request, int err, const struct outcome 
     } else {
         refuse(append, stream_fault(ERR_PERM), NULL, 0);
     }
+}
+
+/* ---- over the quota ---- */
+
+static void refuse_unless_numbered(struct append *append)
+{
+    struct store_query producer = {
+        .kind = STORE_PRODUCER, .prefix = append->txn.producer, .limit_count = 1};
+    if (append->txn.n == 0)
+        refuse(append, quota_fault(append->use.tenant), NULL, 0);
+    else
+        look_up(append, producer, refuse_unless_repeat);
+}
+
+static void request_probed(struct client_txn *request, int err, const struct outcome *outcome,
+                           uint32_t after_ms)
+{
+    struct append *append = CONTAINER_OF(request, struct append, request);
+    request->done = committed;
+    request->txn = &append->txn;
+    if (err != 0 || outcome->duplicate)
+        committed(request, err, outcome, after_ms);
+    else
+        refuse_unless_numbered(append);
+}
+
+/* Get the request's outcome, if it has one, with a transaction that cannot succeed otherwise. */
+static void probe_request(struct append *append)
+{
+    const struct txn_check never = {TXN_IF_LAST, .number = UINT64_MAX};
+    const struct txn probe = {.stream = append->txn.stream,
+                              .checks = &never,
+                              .checks_count = 1,
+                              .request = append->txn.request};
+    append->request.txn = &probe;
+    append->request.done = request_probed;
+    client_txn(append->call.worker->client, &append->request);
 }
 
 static void stream_ready(struct stream_use *use, int err)
@@ -193,13 +239,10 @@ static void stream_ready(struct stream_use *use, int err)
         refuse(append, stream_fault(err), NULL, 0);
     else if (has_space)
         client_txn(session->worker->client, &append->request);
-    else if (append->txn.n == 0)
-        refuse(append, quota_fault(use->tenant), NULL, 0);
+    else if (append->txn.request.len > 0)
+        probe_request(append);
     else
-        look_up(append,
-                (struct store_query){
-                    .kind = STORE_PRODUCER, .prefix = append->txn.producer, .limit_count = 1},
-                refuse_unless_repeat);
+        refuse_unless_numbered(append);
 }
 
 static void position_checked(struct call *call, bool valid)
@@ -326,6 +369,18 @@ static int copy_records(struct append *append, const struct value *records, bool
     return 0;
 }
 
+/* The digest's seed is a part of the id's hash that is not stored, so it cannot confirm a guess of
+ * deleted records. */
+static void identify(struct append *append, const struct session *session, struct slice id)
+{
+    if (id.len == 0 || client_level(session->worker->client) < LEVEL_REQUESTS) return;
+    uint8_t *digest = append->identity + REQUEST_ID_BYTES;
+    struct slice payloads = slice_from(buf_bytes(&append->bytes), append->parts.producer.len);
+    outcome_hash_id(session, id, append->identity);
+    put_u64(digest, hash64_seed(payloads, get_u64(digest)));
+    append->txn.request = (struct slice){append->identity, REQUEST_BYTES};
+}
+
 static void op_append(struct session *session, struct op *op, struct args *args)
 {
     struct tenant *tenant = session->who.tenant;
@@ -340,15 +395,17 @@ static void op_append(struct session *session, struct op *op, struct args *args)
     }
     size_t size = sizeof(struct append) + parts.records_count * sizeof(struct txn_record);
     struct append *append = mem_alloc(size);
-    *append = (struct append){.use.ready = stream_ready,
-                              .request = {.txn = &append->txn, .done = committed},
-                              .parts = parts};
+    *append = (struct append){
+        .use.ready = stream_ready,
+        .request = {.txn = &append->txn, .expires_ms = op->id.deadline_ms, .done = committed},
+        .parts = parts};
     if (copy_records(append, arg_value(args, "records"), base64, &fault) != 0) {
         session_refuse(session, op->id, &fault, slice_str(""));
         append_free(append);
         return;
     }
     append->txn = app_append_txn(&append->parts);
+    identify(append, session, op->request_id);
     append->held_bytes = size + append->bytes.len;
     if (arg_array(args, "keys") != NULL)
         copy_keys(append, arg_array(args, "keys"), arg_array(args, "counts"));

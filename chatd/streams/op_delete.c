@@ -10,6 +10,7 @@ static int op_delete(struct rpc *rpc)
     struct tenant *tenant = hold_tenant(rpc);
     struct app_stream stream = {tenant->name, arg_app_name(rpc->args, "stream")};
     seq_t expect = (seq_t)arg_number(rpc->args, "expect"), last = 0;
+    bool identified = rpc->task->request.id.len > 0;
     int err = rpc_check_history(rpc, stream, expect);
     if (err != 0) return err;
     err = app_stream_delete(rpc->task, stream, arg_given(rpc->args, "expect") ? &expect : NULL,
@@ -20,10 +21,11 @@ static int op_delete(struct rpc *rpc)
         return rpc_fail(rpc, FAULT_HEAD,
                         "the stream was not deleted because it does not end at `expect`");
     }
-    if (err == ERR_UNKNOWN)
-        return rpc_fail(
-            rpc, FAULT_UNKNOWN,
-            "the outcome is unknown, and without `expect` a retry may delete newer records");
+    if (err == ERR_UNKNOWN && !identified && !arg_given(rpc->args, "expect"))
+        return rpc_refuse(rpc, (struct fault){.kind = FAULT_UNKNOWN,
+                                              .unsafe_retry = true,
+                                              .msg = "the outcome is unknown, and without `expect` "
+                                                     "a retry may delete newer records"});
     if (err != 0) return rpc_refuse(rpc, stream_fault(err));
     /* Let the client's next append use the freed space. Otherwise the next sweep finds it. */
     (void)!usage_total(rpc->task, tenant->name, &tenant->used_bytes);

@@ -314,7 +314,7 @@ const struct op_row STREAM_FEED_OPS[] = {
 
     {.name = "stream.consume",
      .run = op_consume,
-     .flags = OP_NAMESPACE | OP_CONSUMER,
+     .flags = OP_REPEATABLE | OP_NAMESPACE | OP_CONSUMER,
      .does = "Commits the position of one instance of a [shared "
              "consumer](PROTOCOL.md#shared-consumers), and returns the next records of its "
              "streams. A new consumer starts at the oldest records.",
@@ -335,7 +335,7 @@ const struct op_row STREAM_FEED_OPS[] = {
 
     {.name = "stream.renew",
      .run = op_renew,
-     .flags = OP_NAMESPACE | OP_CONSUMER,
+     .flags = OP_REPEATABLE | OP_NAMESPACE | OP_CONSUMER,
      .does = "Renews an instance's lease while it works on a page, or ends it. Fails with `LEASE`, "
              "and commits nothing, if the lease has ended.",
      .fields =

@@ -255,6 +255,7 @@ static int try_reset(struct task *task, void *arg)
     if (state->version != 0 && reset->any_prefix) prefix.name = state->prefix;
     if (state->version != 0 && !slice_equal(state->prefix, prefix.name)) return ERR_EXISTS;
     struct db_txn *txn = app_txn(task, state->stream);
+    txn->decisive = true;
     for (unsigned i = 0; i < SHARED_INSTANCES_MAX; i++) {
         if (state->slots[i].position.len == 0) continue;
         db_drop(txn, key_of(task, state, KIND_LEASE, i));

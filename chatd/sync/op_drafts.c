@@ -217,6 +217,7 @@ const struct intent_kind DRAFTS_INTENT = {"drafts", .run = notify_devices, .may_
 
 const struct op_row DRAFT_OPS[] = {
     {.name = "draft.set",
+     .flags = OP_REPEATABLE,
      .guards = GUARD_ALLOW_MUTED,
      .run = op_draft_set,
      .allow = ALLOW_MEMBERS,

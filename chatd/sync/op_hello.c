@@ -174,7 +174,7 @@ static void hello_answer(struct hello *hello)
     if (rank != NULL) out_key_string(&ok, "rank", slice_str(rank));
     out_key_string(&ok, "sid", session_claim(session));
     out_key_uint(&ok, "epoch", hello->epoch);
-    out_key_uint(&ok, "now", (uint64_t)env_wall_ms(session->worker->env));
+    out_key_uint(&ok, "now", (uint64_t)client_time_ms(session->worker->client));
     out_numbers(hello, &ok);
     out_alt(hello, session, &ok);
     out_key_uint(&ok, "back_ms", SESSION_BACK_MS);
@@ -401,12 +401,12 @@ static void answer_namespace(struct call *call, const struct fault *fault)
     out_key_string(&ok, "namespace", session->who.tenant->name);
     out_key_string(&ok, "sid", session_claim(session));
     out_key_uint(&ok, "epoch", epoch_of(session, 0));
-    out_key_uint(&ok, "now", (uint64_t)env_wall_ms(session->worker->env));
+    out_key_uint(&ok, "now", (uint64_t)client_time_ms(session->worker->client));
     out_key_raw(&ok, "n", slice_str("{}"));
     out_key_raw(&ok, "alt", slice_str(session->worker->front->alt));
     out_key_uint(&ok, "back_ms", SESSION_BACK_MS);
     out_limits(session->worker->front, &ok);
-    out_key_raw(&ok, "feat", slice_str("[\"streams\"]"));
+    out_key_raw(&ok, "feat", slice_str("[\"streams\",\"deadline\"]"));
     out_object_end(&ok);
     call_ok(call, &ok);
     session_entered(session);
@@ -573,7 +573,9 @@ const struct op_row HELLO_OPS[] = {
          MAYBE("rank", "string", "the user's role in the organization: `admin` or `guest`"),
          ALWAYS("sid", "string", "the id of this connection"),
          ALWAYS("epoch", "int", "a number that changes when the cluster is restored from a backup"),
-         ALWAYS("now", "time", "the server's clock"),
+         ALWAYS(
+             "now", "time",
+             "the cluster time, in which [deadlines](PROTOCOL.md#retries-and-deadlines) are given"),
          ALWAYS("n", "{chat: int}",
                 "for each chat in `pos`, the last send number that this device used"),
          ALWAYS("alt", "string[]", "addresses of other front-ends"),

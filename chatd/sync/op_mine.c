@@ -47,7 +47,7 @@ static int store(struct rpc *rpc, struct slice key, const struct chat_prefs *wan
     struct db_txn *txn = db_txn(rpc->task, rpc->user_stream);
     db_if_version(txn, key, item.version);
     db_set_or_drop(txn, key, buf_bytes(value));
-    return db_commit(txn);
+    return db_decide(txn);
 }
 
 static int read_fields(struct rpc *rpc, struct chat_prefs *want)

@@ -113,7 +113,7 @@ static int try_change(struct rpc *rpc, struct slice key, struct slice value)
     db_set_or_drop(txn, key, value);
     sweep(txn, rows, key, version);
     intent_record(txn, (struct intent){.kind = &SAVED_INTENT});
-    return db_commit(txn);
+    return db_decide(txn);
 }
 
 static int change(struct rpc *rpc, struct slice key, struct slice value)

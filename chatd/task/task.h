@@ -44,6 +44,13 @@ void scheduler_stop(struct scheduler *scheduler);
 /* Free the spare stacks. All tasks must have ended. */
 void scheduler_close(struct scheduler *scheduler);
 
+/* The client's request that a task works for. chatd/db/db.h applies it to the task's writes. */
+struct task_request {
+    int64_t expires_ms; /* The deadline in cluster time, or 0 for none. */
+    struct slice id;    /* A hash of the caller and the request's id, or empty. */
+    bool in_doubt;      /* A write has ended with an unknown outcome. */
+};
+
 struct task {
     struct scheduler *scheduler;
     struct env *env;       /* Copied from the scheduler. */
@@ -52,6 +59,7 @@ struct task {
      * from `stacks_max`, because it would deadlock if the waiting tasks held all the stacks. */
     bool nested;
     uint32_t deadline_ms; /* The timeout of each log store request, or 0 for the default. */
+    struct task_request request;
 
     void (*run)(struct task *task, void *arg); /* The fields from here on are private. */
     void *arg;

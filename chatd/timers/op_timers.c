@@ -12,6 +12,10 @@ enum {
     TEXT_BYTES_MAX = 4096,
     PAGE_TIMERS = 10, /* Timers per page, which keeps a page within 450 KB. */
     RECORDS_KEPT = 32,
+    /* A late copy of the request that created a timer must not bring it back after a cancel. */
+    CANCELED_KEEP_MS = 24 * 3600 * 1000,
+    CANCELED_BYTES = 16,
+    CANCELED_MAX = 1000,
 };
 
 static int try_with_timers(struct rpc *rpc, int (*attempt)(struct rpc *rpc, struct timers *timers))
@@ -35,6 +39,42 @@ static struct timer *find_timer(struct timers *timers, struct slice id)
     return NULL;
 }
 
+/* Read the entries of TIMERS_CANCELED that are recent enough, leaving room for one more. */
+static int read_canceled(struct task *task, const struct timers *timers, struct slice *entries)
+{
+    struct item_view item;
+    int err = db_get(task, timers->stream, slice_str(TIMERS_CANCELED), &item);
+    int64_t since_ms = env_wall_ms(task->env) - CANCELED_KEEP_MS;
+    *entries = item.value;
+    while (entries->len >= (size_t)CANCELED_MAX * CANCELED_BYTES ||
+           (entries->len >= CANCELED_BYTES &&
+            (int64_t)get_u64((const uint8_t *)entries->data + 8) < since_ms))
+        *entries = slice_from(*entries, CANCELED_BYTES);
+    return err;
+}
+
+static int note_canceled(struct db_txn *txn, const struct timers *timers, struct slice id)
+{
+    struct slice entries;
+    struct buf *value = task_buf(txn->task);
+    int err = read_canceled(txn->task, timers, &entries);
+    buf_append(value, entries);
+    buf_u64(value, hash64(id));
+    buf_u64(value, (uint64_t)env_wall_ms(txn->task->env));
+    db_set(txn, slice_str(TIMERS_CANCELED), buf_bytes(value));
+    return err;
+}
+
+static int refuse_canceled(struct rpc *rpc, const struct timers *timers, struct slice id)
+{
+    struct slice entries;
+    int err = read_canceled(rpc->task, timers, &entries);
+    for (; entries.len >= CANCELED_BYTES; entries = slice_from(entries, CANCELED_BYTES))
+        if (get_u64(entries.data) == hash64(id))
+            return rpc_fail(rpc, FAULT_GONE, "the timer with this id was canceled: use a new id");
+    return err;
+}
+
 static int commit(struct rpc *rpc, const struct timers *timers, const struct timer *timer,
                   enum timer_change change)
 {
@@ -44,7 +84,8 @@ static int commit(struct rpc *rpc, const struct timers *timers, const struct tim
     db_check(txn, (struct txn_check){TXN_IF_LAST, .number = timers->last});
     db_append(txn, (struct txn_record){.kind = TIMERS_CHANGED});
     if (timers->last % RECORDS_KEPT == 0) txn->txn.trim = timers->last;
-    int err = db_commit(txn);
+    int err = change == TIMER_REMOVAL ? note_canceled(txn, timers, timer->id) : 0;
+    if (err == 0) err = db_decide(txn);
     if (err != 0) return err;
     timers_announce(rpc->task, rpc->user);
     err = timers_wake(rpc->task, rpc->user);
@@ -153,6 +194,7 @@ static int add(struct rpc *rpc, struct timers *timers, struct timer *timer)
                         "you have reached the limit of %d reminders and scheduled messages",
                         TIMERS_MAX);
     err = check_series_limit(rpc, timers, timer);
+    if (err == 0) err = refuse_canceled(rpc, timers, timer->id);
     if (err != 0) return err;
     timer->slot = unused->slot;
     set_time(rpc, timers, timer);

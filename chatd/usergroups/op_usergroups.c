@@ -95,7 +95,7 @@ static int try_set(struct rpc *rpc, bool first, bool erased[])
     if (err != 0) return err;
     struct db_txn *txn = user_group_txn(rpc->task, &group);
     if (group.version == 0) user_groups_fence(txn, fence);
-    return db_commit(txn);
+    return db_decide(txn);
 }
 
 static int op_set(struct rpc *rpc)
@@ -113,7 +113,7 @@ static int op_delete(struct rpc *rpc)
     if (group.version == 0) group.handle = handle;
     if (err == 0) err = rpc_audit(rpc, slice_str(""), user_group_text(rpc->task, &group));
     if (err != 0 || group.version == 0) return err;
-    return db_commit(user_group_delete_txn(rpc->task, &group));
+    return db_decide(user_group_delete_txn(rpc->task, &group));
 }
 
 /* ---- reading ---- */

@@ -51,7 +51,7 @@ static int write_list(struct rpc *rpc, struct slice user, bool block, seq_t *seq
     /* The outbox job trims the records once it has seen them. */
     db_append(txn,
               (struct txn_record){.kind = block ? USER_BLOCKED : USER_UNBLOCKED, .payload = user});
-    err = db_commit(txn);
+    err = db_decide(txn);
     *seq = txn->outcome.last;
     return err;
 }

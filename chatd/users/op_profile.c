@@ -148,6 +148,7 @@ static int op_me_set(struct rpc *rpc)
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     const struct intent directory = {.kind = &DIRECTORY_INTENT}, expiry = {.kind = &TIMERS_INTENT};
     if (until_ms > 0) intent_record(txn, expiry);
+    txn->decisive = true;
     int err = arg_given(rpc->args, "name") ? intent_commit(txn, directory) : db_commit(txn);
     if (err != 0) return err;
     out_key_uint(rpc->reply, "ver", txn->outcome.version);

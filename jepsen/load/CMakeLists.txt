@@ -14,6 +14,7 @@ add_library(parley_load STATIC
   member.c
   page.c
   presence.c
+  retry.c
   rooms.c
   sender.c
   settings.c

@@ -315,7 +315,7 @@ bool device_ask_list(struct device *device, struct ask *ask, const char *op, con
                      va_list args)
 {
     struct line *line = device->lines;
-    char head[64];
+    char head[192];
     va_list again;
     if (!device_ready(device) || line->asks_count == DEVICE_ASKS_MAX) return false;
     ask->i = line->next_i++;
@@ -323,8 +323,8 @@ bool device_ask_list(struct device *device, struct ask *ask, const char *op, con
     ask->front = device_front(device);
     line->asks[line->asks_count++] = ask;
     struct buf out = {0};
-    int bytes =
-        snprintf(head, sizeof(head), "{\"i\":%llu,\"%s\":{", (unsigned long long)ask->i, op);
+    int bytes = snprintf(head, sizeof(head), "{\"i\":%llu,%s\"%s\":{", (unsigned long long)ask->i,
+                         ask->members != NULL ? ask->members : "", op);
     buf_put(&out, head, (size_t)bytes);
     va_copy(again, args);
     bytes = vsnprintf(NULL, 0, format, args);

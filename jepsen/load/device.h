@@ -20,9 +20,10 @@ enum { DEVICE_ASKS_MAX = 256 };
 struct ask {
     /* Runs once. Both NULL: the connection was lost. Borrowed until return. */
     void (*done)(struct ask *ask, json_t *ok, json_t *err);
-    name_t front;      /* Set by device_ask: who was asked. */
-    uint64_t i;        /* Private. */
-    uint64_t asked_ms; /* Private. */
+    const char *members; /* Optional: JSON beside the operation, such as `"id":"...",`. */
+    name_t front;        /* Set by device_ask: who was asked. */
+    uint64_t i;          /* Private. */
+    uint64_t asked_ms;   /* Private. */
 };
 
 struct device_handlers {

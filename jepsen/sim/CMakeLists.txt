@@ -55,6 +55,7 @@ add_library(parley_sim_trial STATIC
   load_end.c
   load_feed.c
   load_heavy.c
+  load_retry.c
   load_session.c
   load_signal.c
   load_tail.c

@@ -138,7 +138,7 @@ static void askers_begin(struct load *load)
     } rows[] = {{"admin", ""},      {"settler", "title"}, {"settler", "title"},
                 {"marker", "read"}, {"marker", "read"},   {"reader", ""},
                 {"reader", ""},     {"eraser", ""},       {"trimmer", ""}};
-    load->askers_count = between(&load->chance, ARRAY_COUNT(rows), LOAD_ASKERS_MAX);
+    load->askers_count = between(&load->chance, ARRAY_COUNT(rows), LOAD_ASKERS_MAX - 1);
     for (unsigned i = 0; i < load->askers_count; i++) {
         struct asker *asker = &load->askers[i];
         size_t row = i % ARRAY_COUNT(rows);
@@ -151,6 +151,12 @@ static void askers_begin(struct load *load)
         snprintf(asker->key, sizeof(asker->key), "%s", rows[row].key);
         asker_begin(asker, rows[row].kind);
     }
+    struct asker *retrier = &load->askers[load->askers_count++];
+    *retrier = (struct asker){.load = load,
+                              .chance = {load->askers[0].chance.state + 1},
+                              .stream = load->streams,
+                              .pause_us = 100000};
+    asker_begin(retrier, "retrier");
 }
 
 static void followers_begin(struct load *load)

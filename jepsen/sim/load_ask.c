@@ -7,7 +7,7 @@
 
 enum { DEADLINE_MS = 1500, PAGE_RECORDS = 40, PAGE_BYTES = 64 * 1024, KEPT_MAX = 200 };
 
-static void asker_rest(struct asker *asker)
+void asker_rest(struct asker *asker)
 {
     struct load *load = asker->load;
     asker->open = false;
@@ -353,8 +353,8 @@ static void cursor_ask(struct asker *asker)
 }
 
 static const struct asker_kind kinds[] = {
-    {"admin", member_ask}, {"settler", settle_ask}, {"marker", cursor_ask},
-    {"reader", read_ask},  {"eraser", erase_ask},   {"trimmer", trim_ask},
+    {"admin", member_ask}, {"settler", settle_ask}, {"marker", cursor_ask}, {"reader", read_ask},
+    {"eraser", erase_ask}, {"trimmer", trim_ask},   {"retrier", retry_ask},
 };
 
 void asker_begin(struct asker *asker, const char *kind)

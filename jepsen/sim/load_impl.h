@@ -3,7 +3,7 @@
  * load.c: streams, life. load_client.c: client libraries. load_write.c: writers. load_ask.c: all
  * who have one request open at a time. load_tail.c: subscribers. load_session.c: devices, and who
  * is there. load_signal.c: what they signal. load_heavy.c: large requests, and what each costs.
- * load_feed.c: workers of a feed. load_end.c: reading back.
+ * load_feed.c: workers of a feed. load_retry.c: requests with an id. load_end.c: reading back.
  *
  * Who asks outlives the machine that it asks through, as people outlive front-ends: timers of all
  * are the env's of the grid's own client, which never dies. */
@@ -21,7 +21,7 @@ enum {
     LOAD_STREAMS_MAX = 6,
     LOAD_FEEDS_MAX = LOAD_STREAMS_MAX,
     LOAD_WRITERS_MAX = 10,
-    LOAD_ASKERS_MAX = 24,
+    LOAD_ASKERS_MAX = 25,
     LOAD_TAILS_MAX = 6,
     LOAD_DEVICES_MAX = 8,
     LOAD_SIGNALS = 64,     /* Of each device, that are remembered. */
@@ -152,6 +152,15 @@ struct asker {
     struct client_query query;
 };
 
+/* The one caller of load_retry.c. Its requests are numbered from 1. */
+struct retrier {
+    uint64_t begun, answered; /* The latest request that was sent, and that has an outcome. */
+    uint64_t sent;            /* The one that is under way. */
+    seq_t last;               /* The stream's last record that it knows of. */
+    uint64_t oldest;          /* Requests after this one took effect */
+    int64_t since_ms;         /* no earlier than this. */
+};
+
 struct follower {
     struct load *load;
     struct load_stream *stream;
@@ -194,6 +203,7 @@ struct load {
     struct follower followers[LOAD_TAILS_MAX];
     struct device devices[LOAD_DEVICES_MAX];
     struct heavy *heavy;
+    struct retrier retrier;
 };
 
 /* ---- load.c ---- */
@@ -223,6 +233,8 @@ struct load_client *load_any_client(struct load *load,
 void writer_begin(struct writer *writer);
 void writer_forget(struct writer *writer); /* The machine it lived on died. */
 void asker_begin(struct asker *asker, const char *kind);
+void asker_rest(struct asker *asker); /* Its request has ended. */
+void retry_ask(struct asker *asker);
 void follower_begin(struct follower *follower);
 bool follower_done(const struct follower *follower);
 void follower_lose(struct follower *follower);  /* The machine it listened through dies. */

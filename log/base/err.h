@@ -50,7 +50,8 @@
     X(39, ERR_ROLE, "the certificate's role does not allow this operation")                     \
     X(40, ERR_DATA_KEY, "encrypted with a key that the data-key file does not contain")         \
     X(41, ERR_COLD, "the object store that holds old history is unavailable; try again")        \
-    X(42, ERR_COLD_LOST, "an object that holds old history is missing or damaged")
+    X(42, ERR_COLD_LOST, "an object that holds old history is missing or damaged")              \
+    X(43, ERR_EXPIRED, "the deadline has passed; nothing was done")
 
 enum {
 #define X(number, name, text) name = -(number),

@@ -19,6 +19,8 @@ enum {
     LEVEL_SUPERSEDE = 13,    /* The list of superseded clusters (raft/wire/supersedes.h). */
     LEVEL_JOB_REPORTS = 13,  /* Reports of front-ends and periodic jobs. */
 
+    LEVEL_REQUESTS = 15, /* Transactions may have a `request`. */
+
     LEVEL_FLOOR = 14, /* The highest level of the previous release. */
     LEVEL_MAX = 15,
 };

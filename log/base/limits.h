@@ -23,6 +23,7 @@ enum {
     ENTRY_ROWS_MAX = 16 * 1024,    /* Rows that the transactions of an entry touch, unless it is one
                                       alone: others behind them wait for some ms, not for long. */
     TAG_SEQS_MAX = 99,             /* Last seqs kept per tag: mention counts show "99+". */
+    REQUEST_KEEP_MS = 600 * 1000,  /* How long the outcome of a request is kept. */
     PRODUCER_OUTCOMES_MAX = 32,    /* Outcomes kept per producer: what it may pipeline. */
     SALT_BYTES = 16,               /* Of a record, and of the seed that it is from: no one guesses
                                       128 bits. */

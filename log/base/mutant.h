@@ -25,6 +25,8 @@
     X(erased_first_only, "an erased payload is removed from only one of its runs")          \
     X(delta_short, "a catch-up delta omits the rows of its first entry")                    \
     X(duplicate_admitted, "a producer's sequence number is accepted twice")                 \
+    X(request_repeated, "a transaction is applied although its request has an outcome")     \
+    X(deadline_ignored, "a leader accepts a transaction after its deadline")                \
     X(checks_skipped, "a transaction is applied without checking its preconditions")        \
     X(packed_unsought, "a run finds only the last record of each packed row")               \
     X(cursor_last_wins, "a cursor follows the latest advance, even backward")               \

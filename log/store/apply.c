@@ -565,7 +565,12 @@ static bool txn_begin(struct change *c, const struct txn *txn)
                                   .version = c->head.version,
                                   .time_ms = c->time_ms};
     memcpy(c->outcome.chain, c->head.chain, sizeof(c->outcome.chain));
-    if (!producer_admits(c)) return false;
+    if (!apply_request_admit(c)) return false;
+    if (!producer_admits(c)) {
+        /* A late copy of this request must stay a duplicate once the producer is forgotten. */
+        if (c->repeated.first == 0) apply_request_store(c);
+        return false;
+    }
     if (c->head.version == 0 && txn->records_count == 0 && txn->sets_count == 0) {
         c->outcome.status = ERR_NO_STREAM;
         return false;
@@ -593,6 +598,7 @@ static void txn_end(struct change *c)
     memcpy(c->outcome.chain, c->head.chain, sizeof(c->outcome.chain));
     producer_note(c);
     if (c->txn->keys_count > 0) apply_keys_store(c);
+    apply_request_store(c);
 }
 
 static bool step_holds(struct change *c, struct step step)

@@ -53,6 +53,13 @@ bool apply_keys_admit(struct change *c);
 /* Write the keys' rows. c->outcome must be complete. */
 void apply_keys_store(struct change *c);
 
+/* ---- apply_request.c: both accept a transaction without a request ---- */
+
+/* Return whether the transaction's request has no outcome yet. If it has, set c->outcome. */
+bool apply_request_admit(struct change *c);
+/* Remember c->outcome, if it is a success. */
+void apply_request_store(struct change *c);
+
 /* ---- apply_packed.c ---- */
 
 /* Write all records of a packed transaction, which has at least one. */

@@ -273,6 +273,7 @@ static struct compaction *compaction_create(struct store *store, const struct ch
     compaction->without = without;
     view_choose(compaction, choice);
     compaction->time_ms = store->folder.manifest.facts.time_ms;
+    compaction->trim.time_ms = compaction->time_ms;
     for (unsigned i = 0; i <= choice->places[0]; i++)
         compaction->time_ms = run_time_ms(store->view->runs[i], compaction->time_ms);
     const struct view *view = compaction->view;

@@ -15,6 +15,7 @@
 #include "log/store/query.h"
 #include "log/store/store_impl.h"
 #include "log/stream/piece.h"
+#include "log/stream/request.h"
 
 /* The records that are DEPENDENT on another one: asked for by erasing that one, or adding to
  * them. */
@@ -410,12 +411,23 @@ static void name_producer(struct naming *naming, const struct txn *txn)
     name_lacking(naming, repeated);
 }
 
+static void name_request(struct naming *naming, const struct txn *txn)
+{
+    struct row_key key;
+    struct row row;
+    unsigned missed = naming->job->rows_count;
+    request_row_key(&key, txn);
+    (void)name_key(naming, &key, &row);
+    if (missed < naming->job->rows_count) naming->job->rows[missed]->expect_absent = true;
+}
+
 /* Every row that apply.c may read in this step. A set that puts reads nothing. */
 static void name_step(struct naming *naming, const struct txn *txn, struct step step)
 {
     switch (step.kind) {
         case STEP_BEGIN:
             name_row(naming, ROW_HEAD, (struct slice){NULL, 0});
+            if (txn->request.len != 0) name_request(naming, txn);
             if (txn->producer.len != 0) name_producer(naming, txn);
             if (txn->keys_count > 0) name_keys(naming, txn);
             break;

@@ -5,6 +5,7 @@
 #include "log/store/trim.h"
 
 #include "log/stream/piece.h"
+#include "log/stream/request.h"
 
 static bool tag_passed(struct slice value, seq_t first)
 {
@@ -20,6 +21,14 @@ static bool records_drop(struct trim_walk *walk, struct row *row)
     return false;
 }
 
+static bool request_expired(const struct trim_walk *walk, const struct row *row)
+{
+    const uint8_t *key = row->key.data;
+    struct request_row request;
+    return key[1 + key[0]] == ROW_REQUEST && request_row_get(row->value, &request) &&
+           request.expires_ms <= walk->time_ms;
+}
+
 bool trim_drops(struct trim_walk *walk, struct row *row)
 {
     struct slice stream, rest;
@@ -31,6 +40,7 @@ bool trim_drops(struct trim_walk *walk, struct row *row)
         walk->head = head;
         return false;
     }
+    if (request_expired(walk, row)) return true;
     if (walk->front.len == 0) return false;
     if (!slice_begins(row->key, row_key_bytes(&walk->front))) {
         walk->front.len = 0;

@@ -88,6 +88,7 @@ bool row_key_split(struct slice key, struct slice *stream, enum row_class *class
     if (number == ROW_HEAD) return rest->len == 0;
     if (number == ROW_RECORD || number == ROW_PIECE) return rest->len == 8;
     if (number == ROW_XREF || number == ROW_LIST) return rest->len == 16;
+    if (number == ROW_REQUEST) return rest->len == REQUEST_ID_BYTES;
     return rest->len >= 1 && rest->len <= KEY_BYTES_MAX;
 }
 

@@ -23,9 +23,10 @@ enum row_class {
     ROW_PRODUCER,
     ROW_TAG,
     ROW_RECORD,
-    ROW_XREF,  /* (ref, seq): the record seq depends on the record ref; (ref, 0): ref's list. */
-    ROW_LIST,  /* (ref, place), from 1: which record has this place in ref's list. */
-    ROW_PIECE, /* The seq of a piece's last record (log/stream/piece.h). */
+    ROW_XREF,    /* (ref, seq): the record seq depends on the record ref; (ref, 0): ref's list. */
+    ROW_LIST,    /* (ref, place), from 1: which record has this place in ref's list. */
+    ROW_PIECE,   /* The seq of a piece's last record (log/stream/piece.h). */
+    ROW_REQUEST, /* The id of a request (log/stream/request.h). */
     ROW_CLASSES_END
 };
 

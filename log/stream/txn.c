@@ -32,12 +32,14 @@ enum {
     OPTION_PACKED = 2,
     OPTION_IF_CURRENT = 4,  /* Some advances have TXN_ADVANCE_IF_CURRENT. */
     OPTION_HASHED_TAGS = 8, /* Some records have more than RECORD_TAGS_MAX tags. */
-    OPTIONS_ALL = 15,
+    OPTION_REQUEST = 16,
+    OPTIONS_ALL = 31,
 };
 
 static uint8_t options_of(const struct txn *txn)
 {
     int options = (txn->keep_digest ? OPTION_KEEP_DIGEST : 0) | (txn->packed ? OPTION_PACKED : 0);
+    if (txn->request.len > 0) options |= OPTION_REQUEST;
     for (unsigned i = 0; i < txn->advances_count; i++)
         if (txn->advances[i].flags & TXN_ADVANCE_IF_CURRENT) options |= OPTION_IF_CURRENT;
     for (unsigned i = 0; i < txn->records_count; i++)
@@ -151,6 +153,7 @@ static int txn_limits(const struct txn *txn)
     if (txn->producer.len > PRODUCER_BYTES_MAX || parts > TXN_PARTS_MAX) return ERR_TOO_BIG;
     if (txn->dependents_max > DEPENDENTS_MAX) return ERR_TOO_BIG;
     if ((txn->producer.len == 0) != (txn->n == 0)) return ERR_INVAL;
+    if (txn->request.len != 0 && txn->request.len != REQUEST_BYTES) return ERR_INVAL;
     for (unsigned i = 0; i < txn->checks_count && err == 0; i++)
         err = check_limits(&txn->checks[i]);
     for (unsigned i = 0; i < txn->sets_count && err == 0; i++)
@@ -254,6 +257,7 @@ int txn_encode(const struct txn *txn, struct buf *out)
         buf_varint(out, txn->forget_producers);
         buf_u8(out, options_of(txn));
         buf_varint(out, txn->keys_count);
+        buf_put(out, txn->request.data, txn->request.len);
     }
     if (numbers & TXN_BOUNDS) buf_varint(out, txn->dependents_max);
     if (txn->cold_kind != TXN_COLD_NONE) {
@@ -363,6 +367,7 @@ static uint64_t bounds_decode(struct reader *r, struct txn *txn)
         txn->keep_digest = (options & OPTION_KEEP_DIGEST) != 0;
         txn->packed = (options & OPTION_PACKED) != 0;
         txn->keys_count = (unsigned)read_bounded(r, TXN_PARTS_MAX);
+        if (options & OPTION_REQUEST) txn->request = read_bytes(r, REQUEST_BYTES);
         if (options == 0 && !is_extended(txn)) r->failed = true;
         dependents_max = read_varint(r);
     }
@@ -523,7 +528,7 @@ uint64_t txn_peek_rows(struct slice bytes)
     if (counts_decode(&r, &txn, &tags_count) != 0) return 0;
     if (txn.cold_kind != TXN_COLD_NONE) return 2 + COLD_PIECE_RECORDS;
     return 2 + parts_count(&txn) + txn.erases_count * (uint64_t)(TXN_ERASE_ROWS - 1) + tags_count +
-           txn.keys_count;
+           txn.keys_count + (txn.request.len > 0);
 }
 
 bool txn_peek_cold(struct slice bytes)

@@ -130,6 +130,9 @@ struct txn_key {
     unsigned records_count;
 };
 
+/* A request is an id, followed by a digest of what the caller asked for. */
+enum { REQUEST_ID_BYTES = 16, REQUEST_BYTES = REQUEST_ID_BYTES + 8 };
+
 enum {
     TXN_ANY_CONTENT = 1, /* Seen before under this n: DUPLICATE whatever the content was then. */
 };
@@ -168,6 +171,10 @@ struct txn {
      * get an XXH3 checksum instead of a salt and a SHA-256 chain hash. They can be trimmed but not
      * erased, and have no ref or tags. */
     bool packed;
+
+    /* Empty, or REQUEST_BYTES. For REQUEST_KEEP_MS after it has succeeded, any transaction of this
+     * stream with the same id is a duplicate, even if the stream has forgotten its producers. */
+    struct slice request;
 };
 
 /* Check all limits and append the encoding. 0, ERR_INVAL or ERR_TOO_BIG; out untouched then. */

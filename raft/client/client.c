@@ -24,8 +24,12 @@ void client_txn(struct client *client, struct client_txn *req)
     const struct txn *txn = req->txn;
     struct call *call = call_take(client, CALL_TXN, WIRE_TXN, req);
     req->impl = call;
+    call->expires_ms = req->expires_ms;
+    call->identified = txn->request.len > 0;
     wire_txn_begin(0, &call->body);
-    int err = txn_encode(txn, &call->body);
+    int err = call->identified && client_level(client) < LEVEL_REQUESTS
+                  ? ERR_LEVEL
+                  : txn_encode(txn, &call->body);
     if (!call_admit(call, err, 0, req->deadline_ms)) return;
     if (call->payer != NULL)
         meter_charge(client, call->payer,
@@ -206,6 +210,12 @@ uint64_t client_epoch(const struct client *client)
 {
     if (!client->mapped) return 0;
     return epoch_of(client->map.cluster);
+}
+
+int64_t client_time_ms(const struct client *client)
+{
+    if (client->time_offset_ms == 0) return env_wall_ms(client->env);
+    return (int64_t)env_now_ms(client->env) + client->time_offset_ms;
 }
 
 unsigned client_partitions(const struct client *client)

@@ -3,7 +3,7 @@
  *
  * It knows the nodes from a few addresses, learns partitions and leaders, keeps one connection per
  * node with many requests in flight, and retries what is safe: reads always, a transaction with a
- * producer (same producer, same n) always, one without a producer only when nothing was done.
+ * producer (same producer, same n) or a request always, any other only when nothing was done.
  * Transactions of one (producer, stream) are sent in the order they were given, also after a change
  * of leader. A leader that it cannot connect to is reached through another node.
  *
@@ -44,6 +44,9 @@ void client_when_ready(struct client *client, uint32_t deadline_ms,
 /* 1, or of a cluster that was restored from a backup a number that no other one has, below 2^52:
  * what clients know of another epoch is void. 0 before the map is known. */
 uint64_t client_epoch(const struct client *client);
+/* The cluster time in milliseconds since 1970: the median of the nodes' clocks, as the nodes last
+ * reported it. Until one has, it is this machine's clock. */
+int64_t client_time_ms(const struct client *client);
 unsigned client_partitions(const struct client *client); /* 0 before the map is known. */
 /* The level whose formats may be used (log/base/level.h). It is at least LEVEL_FLOOR. */
 unsigned client_level(const struct client *client);
@@ -71,6 +74,9 @@ struct client_txn {
     /* err 0: see outcome (rejected, gap and duplicate ones too). ERR_BUSY: after_ms. */
     void (*done)(struct client_txn *req, int err, const struct outcome *outcome, uint32_t after_ms);
     void *impl; /* Private. */
+    /* Optional: after this client_time_ms, no leader accepts the transaction, however long it was
+     * held up on the way. It then fails with ERR_BUSY. Nodes of version 0.5 do not check this. */
+    int64_t expires_ms;
 };
 void client_txn(struct client *client, struct client_txn *req);
 

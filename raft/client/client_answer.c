@@ -2,9 +2,9 @@
  *
  * Three kinds of answers: the outcome; "nothing was done" (another leads, busy, a replica stopped
  * because of damage), after which anything may be sent again; and "it may be done" (the connection
- * went away, leadership was lost), after which only reads and numbered transactions are: their
- * number makes sure that they are done once. A call that may be done can end with an outcome or
- * with ERR_UNKNOWN, with nothing else.
+ * went away, leadership was lost), after which only reads and transactions with a number or a
+ * request are: that makes sure that they are done once. A call that may be done can end with an
+ * outcome or with ERR_UNKNOWN, with nothing else.
  *
  * Answers to an earlier send of a call are dropped by their id (call_of): the send under way has
  * its own, and a number that was used gives its first outcome again. */
@@ -39,7 +39,7 @@ static void call_turned_away(struct call *call, const struct wire_end *end)
 static void call_doubtful(struct call *call)
 {
     call->answers.maybe = true;
-    if (call->kind == CALL_TXN && call->lane.lane == NULL)
+    if (call->kind == CALL_TXN && call->lane.lane == NULL && !call->identified)
         call_finish(call, ERR_UNKNOWN, NULL, 0, no_text);
     else
         route_again(call);
@@ -93,6 +93,8 @@ void answer_txn(struct call *call, const struct wire_txn_done *m)
         call_turned_away(call, end);
     } else if (doubtful(end->err)) {
         answer_doubtful(call, end);
+    } else if (end->err == ERR_EXPIRED) {
+        call_finish(call, call->answers.maybe ? ERR_UNKNOWN : ERR_BUSY, NULL, 0, no_text);
     } else if (end->err != 0 && call->answers.maybe) {
         /* Not done this time, but perhaps before: only an outcome can tell. */
         route_pause(route_queue_of(call), FULL_PAUSE_MS);

@@ -208,7 +208,12 @@ void call_send(struct call *call, struct client_node *node)
     call->node = node;
     wire_set_id(&call->body, call->id);
     call_move(call, CALL_SENT, &node->calls.sent);
-    client_node_say(node, call->frame, buf_bytes(&call->body));
+    bool timed = call->expires_ms != 0 && node->version >= WIRE_VERSION_TIME;
+    struct buf *out = env_conn_out(call->client->env, node->conn);
+    size_t at = frame_begin(out, timed ? WIRE_TXN_TIMED : call->frame);
+    if (timed) buf_u64(out, (uint64_t)call->expires_ms);
+    buf_put(out, call->body.data, call->body.len);
+    frame_end(out, at);
 }
 
 void call_ask(struct call *call, struct client_node *node)

@@ -127,6 +127,7 @@ static int take_welcome(struct client_node *node, struct slice body)
     if (node->relay.to != 0) err = relay_welcomed(node, m.node);
     if (err != 0) return err;
     node->number = m.node;
+    node->version = m.version;
     node->listed = (struct part_set){0};
     node_move(node, NODE_UP);
     node->attempts = 0;
@@ -136,6 +137,23 @@ static int take_welcome(struct client_node *node, struct slice body)
     client_flush(client);
     client_claims_say(client, node, NULL);
     client_tails_open_all(client);
+    return 0;
+}
+
+/* Use the latest time that any node has sent recently, so that no leader sees a new deadline as
+ * passed. */
+static int take_time(struct client_node *node, struct slice body)
+{
+    struct client *client = node->client;
+    struct reader r = reader_of(body);
+    int64_t time_ms = (int64_t)read_u64(&r);
+    if (!reader_done(&r) || time_ms < 0 || time_ms > INT64_MAX / 2) return ERR_CORRUPT;
+    uint64_t now_ms = env_now_ms(client->env);
+    int64_t offset_ms = time_ms - (int64_t)now_ms;
+    bool held = client->time_offset_ms != 0 && now_ms - client->time_heard_ms <= BUSY_PROBE_MS;
+    if (held && offset_ms < client->time_offset_ms) return 0;
+    client->time_offset_ms = offset_ms;
+    client->time_heard_ms = now_ms;
     return 0;
 }
 
@@ -215,6 +233,8 @@ static int take_frame_up(struct client_node *node, uint8_t kind, struct slice bo
             return take_map(node, body);
         case WIRE_LEADERS:
             return take_leaders(node, body);
+        case WIRE_TIME:
+            return take_time(node, body);
         case WIRE_TXN_DONE:
             return take_txn_done(node, body);
         case WIRE_QUERY_DONE:

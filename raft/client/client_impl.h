@@ -144,6 +144,8 @@ struct call {
     void *payer;         /* Retained; see meter.h. */
     size_t answer_bytes; /* Charged in advance. */
     struct call_flow flow;
+    int64_t expires_ms; /* See struct client_txn. */
+    bool identified;    /* A transaction with a request, which is safe to send again. */
 
     struct call_list *list;   /* Where it is: a queue, sent, ended. */
     struct call *next, *prev; /* In list, by order. */
@@ -341,6 +343,7 @@ struct client_node {
     struct env_timer timer; /* DOWN: connect again. Else: is it alive. */
     unsigned attempts;      /* Since it was UP last. */
     uint64_t heard_ms, probed_ms;
+    uint16_t version;       /* Of the protocol on this connection. */
     struct part_set listed; /* The partitions whose leaders it has reported on this connection. */
     int err;                /* Why it is not UP: the last reason met. */
     struct node_calls calls;
@@ -423,6 +426,9 @@ struct client {
     uint64_t number; /* Drawn: names this client in hello. */
     struct wire_map map;
     bool mapped;
+    /* The cluster time minus env_now_ms, or 0 until a node has sent it; and when that was. */
+    int64_t time_offset_ms;
+    uint64_t time_heard_ms;
     struct ready *ready;
     struct env_timer ending; /* Tells what ENDED, a moment later; frees the client at its end. */
     bool closing;

@@ -99,6 +99,7 @@ static int clients_open(struct node *node, char *why, size_t why_bytes)
                                   .pin = serve_wants_pins,
                                   .seed = seed_asked,
                                   .raises_level = map_is_level_raise,
+                                  .time_ms = node_clock_now,
                                   .relay = serve_wants_relay,
                                   .diag = node->diag,
                                   .arg = node};

@@ -21,6 +21,11 @@ static int64_t read_clocks(const struct node *node)
                                        : env_wall_ms(node->env);
 }
 
+int64_t node_clock_now(void *node)
+{
+    return read_clocks(node);
+}
+
 void node_clock_tell(struct node *node, uint64_t to)
 {
     uint8_t time[8];

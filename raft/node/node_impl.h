@@ -120,6 +120,7 @@ void local_abandon(struct node *node); /* env is gone; local_close follows. */
 
 void node_clock_open(struct node *node);
 void node_clock_tick(struct node *node);
+int64_t node_clock_now(void *node); /* The cluster time: the median of the voters' clocks. */
 void node_clock_tell(struct node *node, uint64_t to); /* Send NODE_ITEM_TIME to this raft id. */
 MUST_CHECK int node_clock_receive(struct node *node, struct slice bytes);
 

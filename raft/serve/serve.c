@@ -142,6 +142,20 @@ static void say_supersedes(struct serve_conn *c)
     frame_end(out, at);
 }
 
+int64_t serve_time_ms(const struct serve *serve)
+{
+    const struct serve_config *config = &serve->config;
+    return config->time_ms != NULL ? config->time_ms(config->arg) : env_wall_ms(serve->env);
+}
+
+static void say_time(struct serve_conn *c)
+{
+    uint8_t time[8];
+    if (c->version < WIRE_VERSION_TIME) return;
+    put_u64(time, (uint64_t)serve_time_ms(c->serve));
+    frame_put(env_conn_out(c->serve->env, c->conn), WIRE_TIME, (struct slice){time, sizeof(time)});
+}
+
 static void say_welcome(struct serve_conn *c)
 {
     const struct serve *serve = c->serve;
@@ -152,6 +166,7 @@ static void say_welcome(struct serve_conn *c)
     wire_welcome_encode(&m, out);
     frame_end(out, at);
     if (serve->node == 0) return;
+    say_time(c);
     say_map(c);
     if (c->state == CONN_OPEN) say_leaders(c, NULL);
 }
@@ -236,10 +251,12 @@ static int take_frame(void *arg, uint8_t kind, struct slice body)
     int err = 0;
     switch (kind) {
         case WIRE_PROBE:
+            say_time(c);
             say_leaders(c, NULL);
             break;
         case WIRE_TXN:
-            err = serve_take_txn(c, body);
+        case WIRE_TXN_TIMED:
+            err = serve_take_txn(c, kind, body);
             break;
         case WIRE_QUERY:
             err = serve_take_query(c, body);

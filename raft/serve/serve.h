@@ -41,6 +41,8 @@ struct serve_config {
     /* Whether this encoded transaction only raises the cluster level, to one that the nodes
      * support. That is the one change of the map that a front-end may make. May be NULL. */
     bool (*raises_level)(void *arg, struct slice txn);
+    /* The cluster time, against which deadlines are checked. If NULL, this node's clock is used. */
+    int64_t (*time_ms)(void *arg);
     /* A client wants to be relayed to node relay->to: as links_relay. May be NULL. */
     bool (*relay)(void *arg, struct link_relay *relay, struct env_address *address);
     void *arg;         /* Of all of them. */

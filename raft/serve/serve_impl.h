@@ -85,7 +85,8 @@ void serve_answer_text(struct serve_conn *c, uint64_t id, int err, struct slice 
 
 /* Each takes the body of such a frame: hands it on, or answers, or refuses the connection. Returns
  * 0, or what stops the reading of frames. body: borrowed until return. */
-MUST_CHECK int serve_take_txn(struct serve_conn *c, struct slice body);
+int64_t serve_time_ms(const struct serve *serve); /* See serve_config. */
+MUST_CHECK int serve_take_txn(struct serve_conn *c, enum wire_kind kind, struct slice body);
 MUST_CHECK int serve_take_query(struct serve_conn *c, struct slice body);
 MUST_CHECK int serve_take_heads(struct serve_conn *c, struct slice body);
 MUST_CHECK int serve_take_changed(struct serve_conn *c, struct slice body);

@@ -10,6 +10,7 @@
  * reach a partition: what is in a raft entry is read by every replica. */
 #include <stdlib.h>
 
+#include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "log/stream/piece.h"
 #include "raft/serve/serve_impl.h"
@@ -217,13 +218,15 @@ static bool may_raise_level(const struct serve_conn *c, struct slice txn)
            config->raises_level(config->arg, txn);
 }
 
-int serve_take_txn(struct serve_conn *c, struct slice body)
+int serve_take_txn(struct serve_conn *c, enum wire_kind kind, struct slice body)
 {
     struct serve *serve = c->serve;
     struct wire_txn m;
     struct txn txn;
     uint64_t room[TXN_ROOM_BYTES / 4];
-    int err = wire_txn_decode(body, &m);
+    struct reader r = reader_of(body);
+    int64_t expires_ms = kind == WIRE_TXN_TIMED ? (int64_t)read_u64(&r) : 0;
+    int err = wire_txn_decode(read_bytes(&r, reader_left(&r)), &m);
     if (err == 0) err = txn_decode_in(m.txn, &(struct txn_room){room, sizeof(room)}, &txn);
     if (err != 0) return serve_refuse(c, err, "invalid transaction");
     struct part *part = part_of(serve, txn.stream);
@@ -231,6 +234,10 @@ int serve_take_txn(struct serve_conn *c, struct slice body)
     if (err == ERR_ROLE && may_raise_level(c, m.txn))
         err = request_barred(c, WIRE_TXN, no_stream, part);
     if (txn.cold_kind != TXN_COLD_NONE) err = ERR_PERM; /* Only the leader may move records. */
+    /* part_txn fixes its place among the stream's transactions, so a later delay does no harm. */
+    if (err == 0 && expires_ms != 0 && expires_ms < serve_time_ms(serve) &&
+        !MUTANT(deadline_ignored))
+        err = ERR_EXPIRED;
     txn_free(&txn);
     serve->stats.txns_count++;
     if (err != 0) {

@@ -35,6 +35,7 @@ enum wire_kind {
     WIRE_SEED,
     WIRE_RELAY, /* In place of HELLO. */
     WIRE_CUT,
+    WIRE_TXN_TIMED, /* A u64 deadline in cluster time, and then the body of a WIRE_TXN. */
     /* Node to client. */
     WIRE_WELCOME = 32,
     WIRE_MAP,
@@ -48,13 +49,15 @@ enum wire_kind {
     WIRE_ERROR,
     WIRE_CHANGED_DONE,
     WIRE_SUPERSEDES, /* Precedes WELCOME or a refusal; see raft/wire/supersedes.h. */
+    WIRE_TIME,       /* The cluster time as a u64. Follows WELCOME, and answers PROBE. */
     WIRE_KINDS_END
 };
 
 enum {
     WIRE_MAGIC = 0x796c7250, /* "Prly", little endian. */
     WIRE_VERSION_MIN = 4,    /* The protocol of version 0.5. */
-    WIRE_VERSION_MAX = 4,
+    WIRE_VERSION_TIME = 5,   /* Adds WIRE_TIME and WIRE_TXN_TIMED. */
+    WIRE_VERSION_MAX = 5,
     WIRE_HEADS_STREAMS_MAX = 4096,       /* As client.h says. */
     WIRE_SIGNAL_BYTES_MAX = 4096,        /* One signal's or one session's payload. */
     WIRE_CLAIMS_BYTES_MAX = 256 * 1024,  /* One CLAIMS frame; more claims take more frames. */

@@ -553,6 +553,12 @@ virtual_test(streams_test parley_chat
   lib/people.c
   streams/streams_test.c)
 target_link_options(streams_test PRIVATE LINKER:--wrap=client_query,--wrap=client_txn)
+virtual_test(retry_test parley_chat
+  lib/browser.c
+  lib/people.c
+  rpc/retry_test.c
+  timing/scene.c)
+target_link_options(retry_test PRIVATE LINKER:--wrap=client_txn)
 virtual_test(unknown_test parley_chat
   lib/browser.c
   lib/people.c

@@ -65,6 +65,8 @@ class Handler(BaseHTTPRequestHandler):
             body = json.dumps(answer).encode()
         self.send_response(status)
         self.send_header("Content-Type", kind)
+        if kind != "text/html":
+            self.send_header("Parley-Time", "1790000000000")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)

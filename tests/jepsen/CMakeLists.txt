@@ -69,6 +69,7 @@ parley_add_test(smoke_test smoke COMMAND ${smoke} NEEDS sanitized parley-jepsen)
 # It ends tests/run, and has the machine to itself.
 set_property(TEST smoke_test PROPERTY DEPENDS command_smoke_test command_usage_test round_trip_test)
 parley_add_test(smoke_keys_test process COMMAND ${smoke} --workload keys NEEDS sanitized parley-jepsen)
+parley_add_test(smoke_retry_test process COMMAND ${smoke} --workload retry NEEDS sanitized parley-jepsen)
 parley_add_test(smoke_streams_test process COMMAND ${smoke} --workload streams NEEDS sanitized parley-jepsen)
 parley_add_test(harness_streams_soak soak NEEDS release build:parley-jepsen
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness_test ${CMAKE_SOURCE_DIR}/build 3 23 100 --workload send,streams)

@@ -338,6 +338,9 @@ const struct stream_kind STREAM_KINDS[] = {
     {TIMER_INDEX_STREAM, .rows = ROWS({KEYS(TIMER_INDEX_USER, TIMER_INDEX_CLOCK), WORK_QUEUE})},
     {LOCKS_STREAM, .rows = ROWS(
         {KEYS(LOCK_ADMINS, LOCK_LDAP, ANY_KEY), BOOKKEEPING(DELETED_BY("its holder"))})},
+    {REQUESTS_STREAM, .rows = ROWS({KEYS(REQUEST_OUTCOME, REQUESTS_SWEEP), OWNER_SYSTEM,
+        DELETED_BY("later requests, after 10 minutes"), INTERNAL,
+        NO("only the caller has the key that decrypts it"), NOT_EVIDENCE, AS_BACKED_UP})},
     {TRACE_STREAM, .rows = NOTHING_STORED},
     {LAG_STREAM, .rows = NOTHING_STORED},
     {JOBS_STREAM, .rows = NOTHING_STORED},
@@ -346,6 +349,7 @@ const struct stream_kind STREAM_KINDS[] = {
     /* ---- Users ---- */
     /* Timers are erased first, so that none posts to a chat that the erasure has already read. */
     {TIMERS_STREAM, .purge = PURGE_CHANGES, .rows = ROWS(
+        {KEYS(TIMERS_CANCELED), PERSONAL(DELETED_BY("a later timer.cancel"), INTERNAL, AS_BACKED_UP)},
         {KEYS(TIMER_HEADER, TIMER_DETAILS),
          OWNER_STREAM_USER, DELETED_BY("timer.cancel, or firing"),
          IN("timers", TIMERS), DO(ERASURE_TIMERS), NO("a hold covers a message once it is posted"),

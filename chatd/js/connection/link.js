@@ -5,9 +5,10 @@
 import { bytesOf, randomId } from '../base/ids.js';
 import { Session } from './session.js';
 import { isTemporary, Refusal } from './wire.js';
+import { Call } from './writes.js';
 
-/** A larger frame would close the connection, so every retry would too. 48 bytes are the envelope. */
-export const FIELDS_BYTES_MAX = 64 * 1024 - 48;
+/** A larger frame would close the connection, so every retry would too. 112 bytes are the envelope. */
+export const FIELDS_BYTES_MAX = 64 * 1024 - 112;
 export const PAUSE_FIRST_MS = 100;
 export const PAUSE_LAST_MS = 10000;
 const TOKEN_PAUSE_MS = 5000;
@@ -23,8 +24,7 @@ const WHY = {
     malformed: 'the token is not valid: it is empty or too long, or contains whitespace',
     banned: 'this user or device is not allowed to connect',
     version: 'the server uses an incompatible protocol version',
-    outdated:
-        'the server is too old: upgrade it to Parley 0.5 or later, and run `parley cluster upgrade`',
+    outdated: 'the server is too old: upgrade it to Parley 0.6 or later',
     replaced: 'this device connected from somewhere else; is another process using the same store?',
 };
 
@@ -94,6 +94,7 @@ export class Link {
             hello: () => {},
             push: () => {},
             probe: () => null,
+            supported: (/** @type {any} */ { feat }) => feat?.includes('deadline'),
             ...callbacks,
         });
     }
@@ -162,15 +163,16 @@ export class Link {
      * Repeats an attempt, with growing pauses, until it succeeds or fails permanently.
      * @ignore
      * @template T
-     * @param {() => Promise<T>} attempt
+     * @param {(call: Call) => Promise<T>} attempt
      * @param {AbortSignal} [signal]
      * @param {(error: any) => boolean} [mayRetry]
      */
     async retry(attempt, signal, mayRetry = isTemporary) {
+        const call = new Call();
         for (let tries = 0; ; tries++) {
             await this.connected(signal);
             try {
-                const result = await attempt();
+                const result = await attempt(call);
                 this.lastFailure = '';
                 return result;
             } catch (/** @type {any} */ error) {

@@ -8,6 +8,7 @@
  * The known front-ends are the page's own, those in each hello's `alt`, and those saved earlier. */
 
 import { Refusal, Wire } from './wire.js';
+import { Writes } from './writes.js';
 
 const HELLO_MS = 8000; // A server gives a client 10 s for its hello; we give it about as long.
 const PAUSE_LAST_MS = 30000;
@@ -21,14 +22,11 @@ const ENDS = { 4500: 'version', 4501: 'token', 4502: 'factor', 4503: 'banned', 4
 /* Whether these features are those of version 0.5 or later, with its upgrade finalized. */
 export const isSupported = ({ feat }) => feat?.includes('mark.range') ?? false;
 
-/* A namespace's hello is the same in version 0.4, so this tries an operation that 0.5 added. Without
- * its fields, the request is refused at once, even while the nodes are unreachable. */
-const supportsStreams = (wire) => wire.request('stream.renew', {}).then(() => true, ({ t }) => t !== 'OP');
-
 export class Session {
     /* identity is {user, tok, dev, ua}, where ua is the client name. own is the URL of the page's
      * own front-end, and store saves the front-end URLs. `on` holds the callbacks: state(session),
      * resume() -> {epoch, pos, iv}, hello(reply), push(object), probe() as for a Wire, and optionally
+     * supported(reply), which replaces isSupported,
      * online(), which runs after hello() and state() but before the connection's first push,
      * validate(op or 'push', data) -> data, which filters every reply and push, check(op, fields),
      * which throws to stop a request, and reply(op, fields, data, options), which returns its result. */
@@ -49,6 +47,7 @@ export class Session {
         this.backMs = 500; // Until a hello tells.
         this.url = own;
         this.wire = null;
+        this.writes = new Writes();
         this.timer = 0;
     }
 
@@ -85,7 +84,7 @@ export class Session {
         if (!this.online) throw new Refusal({ msg: 'not connected' });
         this.askedAt = performance.now();
         try {
-            const reply = await this.wire.request(op, fields, options.arrived);
+            const reply = await this.writes.request(this.wire, op, fields, options);
             this.refused = false;
             const valid = this.on.validate?.(op, reply) ?? reply;
             return this.on.reply?.(op, fields, valid, options) ?? valid;
@@ -172,12 +171,10 @@ export class Session {
         }
     }
 
-    async greeted(wire, reply, tok) {
-        // Only a namespace may wait here, because a user's pushes follow the reply at once.
-        const supported = reply.namespace ? await supportsStreams(wire) : isSupported(reply);
+    greeted(wire, reply, tok) {
         if (wire !== this.wire) return;
-        if (!supported) {
-            wire.end(CLOSE_OUTDATED, 'the server is older than version 0.5');
+        if (!(this.on.supported ?? isSupported)(reply)) {
+            wire.end(CLOSE_OUTDATED, 'the server is too old');
             return;
         }
         if (!tok && reply.user !== this.identity.user) {
@@ -187,6 +184,7 @@ export class Session {
         clearTimeout(this.timer);
         this.tries = 0;
         this.refused = false;
+        this.writes.setClock(reply.now);
         this.backMs = reply.back_ms ?? this.backMs;
         this.remember(reply.alt ?? []);
         try {

@@ -56,11 +56,12 @@ export class Wire {
         this.check = setInterval(() => this.checkSilence(), CHECK_MS);
     }
 
-    /* Sends a request and resolves with its reply. arrived(ok) runs earlier, before any later push. */
-    request(op, fields, arrived) {
+    /* Sends a request and resolves with its reply. arrived(ok) runs earlier, before any later push.
+     * `identity` is a write's {id, deadline}. */
+    request(op, fields, arrived, identity) {
         const i = this.next++;
         return new Promise((resolve, reject) => {
-            if (!this.write({ i, [op]: fields })) {
+            if (!this.write({ i, [op]: fields, ...identity })) {
                 reject(new Refusal({ msg: 'not connected' }));
                 return;
             }

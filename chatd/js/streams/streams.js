@@ -271,25 +271,19 @@ export class Streams extends Link {
      * @returns {Promise<Result<'stream.retention'>>}
      */
     async retention(stream, { signal, trim, ...limits }) {
-        const must = Object.keys(limits); // A server of 0.5 would ignore a misspelled one.
         const at = this.epochs.fields(stream, 'trim', trim ?? undefined);
-        return this.call('stream.retention', { stream, ...limits, ...at, must }, signal);
+        return this.call('stream.retention', { stream, ...limits, ...at }, signal);
     }
 
     /**
      * Deletes a stream with its keys and consumers.
      * @param {string} stream
      * @param {CallOptions & {expect?: Position}} [options] - the call is refused with `HEAD` unless
-     *     `expect` is the stream's last position. The default is the position when the call begins, so
-     *     that a retry cannot delete newer records.
+     *     `expect` is the stream's last position
      */
     async delete(stream, { expect, signal, ...others } = {}) {
         rejectUnknown(others);
-        let at = this.epochs.fields(stream, 'expect', expect);
-        if (expect === undefined) {
-            const { last, epoch } = await this.call('stream.info', { stream }, signal);
-            at = { expect: last, epoch };
-        }
+        const at = this.epochs.fields(stream, 'expect', expect);
         await this.call('stream.delete', { stream, ...at }, signal);
     }
 
@@ -336,7 +330,7 @@ export class Streams extends Link {
             if (isRestore(error)) this.epochs.reported(fields.stream);
             return isTemporary(error);
         };
-        return this.retry(() => this.session.request(op, fields), signal, mayRetry);
+        return this.retry((call) => this.session.request(op, fields, { call }), signal, mayRetry);
     }
 
     /**

@@ -238,6 +238,11 @@ uint64_t client_cluster(const struct client *client)
     (void)client;
     return 1;
 }
+int64_t client_time_ms(const struct client *client)
+{
+    (void)client;
+    return 1790000000000;
+}
 uint64_t client_epoch(const struct client *client)
 {
     (void)client;

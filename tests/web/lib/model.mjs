@@ -8,7 +8,7 @@
 const STEP_MS = 5;
 
 /* The features by which a client recognizes a supported server. */
-export const FEATURES = ['mark.range'];
+export const FEATURES = ['deadline', 'mark.range'];
 
 export class Model {
     constructor(seed) {

@@ -143,20 +143,17 @@ for (const [title, { token, url, fault, message }] of Object.entries(BAD_SETTING
         );
     });
 
-/* Version 0.4 lacks these operations, and the feature `mark.range`. */
-const ADDED_IN_0_5 = ['user.batch', 'stream.renew'];
-
-both('a server before version 0.5 is refused before anything is written', async (scene) => {
-    const without = (frame) => frame.replace('"mark.range"', '"other"');
+both('a server before version 0.6 is refused before anything is written', async (scene) => {
+    // It has neither the feature `deadline` nor the header Parley-Time.
     scene.url = await faultyProxy(
         scene.t,
         cluster.origin(),
-        (op) => (ADDED_IN_0_5.includes(op) ? refusal(405, 'OP', false) : undefined),
-        without,
+        (op) => (op === 'stream.info' ? refusal(422, 'FIELD', false) : undefined),
+        (frame) => frame.replace('"deadline"', '"other"'),
     );
     await scene.open();
     for (const text of ['first', 'second'])
-        await scene.fails(scene.write(text), { message: /too old: upgrade it to Parley 0\.5/ });
+        await scene.fails(scene.write(text), { message: /too old: upgrade it to Parley 0\.6/ });
     assert.deepEqual(await scene.stored().catch(({ t }) => t), scene.op === 'send' ? 'NOCHAT' : []);
 });
 
