@@ -30,6 +30,7 @@ add_library(parley_chat STATIC
   proto/frame.c
   proto/normalize.c
   proto/out.c
+  proto/poll.c
   proto/position.c
   proto/recurrence.c
   proto/scan.c

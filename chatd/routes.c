@@ -200,6 +200,14 @@ static bool read_identity(struct worker *worker, const struct request *request,
         (!slice_number(deadline, &deadline_ms) || deadline_ms == 0 || deadline_ms > INT_MAX_53))
         return !fault_set(fault, FAULT_FIELD,
                           "Parley-Deadline must be a time in milliseconds since 1970");
+    /* Whoever sends these relies on a guard that would be ignored. */
+    if (asked->query.len > 0 && asked->body.len > 0)
+        return !fault_set(fault, FAULT_FIELD,
+                          "a write takes its fields from the body or the query string, not both");
+    if (caller->request_id.len == 0 && http_head_field(asked->head, HTTP_ONCE).len > 0)
+        return !fault_set(fault, FAULT_FIELD,
+                          "only webhooks take Idempotency-Key: send Parley-Request-Id, or the "
+                          "field `key`");
     caller->deadline_ms = (int64_t)deadline_ms;
     *fault = (struct fault){.kind = FAULT_EXPIRED,
                             .msg =
@@ -208,11 +216,13 @@ static bool read_identity(struct worker *worker, const struct request *request,
     return caller->request_id.len > 0 || !request_abandoned(request);
 }
 
-static void put_time(struct worker *worker, struct request *request)
+static void put_cluster_state(struct worker *worker, struct request *request)
 {
     char text[24];
     snprintf(text, sizeof(text), "%lld", (long long)client_time_ms(worker->client));
     request_field(request, "parley-time", slice_str(text));
+    snprintf(text, sizeof(text), "%llu", (unsigned long long)client_epoch(worker->client));
+    if (client_epoch(worker->client) != 0) request_field(request, "parley-epoch", slice_str(text));
 }
 
 static bool is_files(const char *path)
@@ -257,7 +267,7 @@ void ops_request(struct worker *worker, struct request *request, const struct as
     if (row != NULL && !stream && !(row->guards & GUARD_READ_ONLY) &&
         !read_identity(worker, request, asked, &visitor, &fault))
         row = NULL;
-    if (row != NULL) put_time(worker, request);
+    if (row != NULL) put_cluster_state(worker, request);
     if (row == NULL)
         request_refuse(request, &fault);
     else if (stream)

@@ -62,6 +62,7 @@ add_library(parley_log STATIC
   store/cold/read.c
   store/compact.c
   store/contents.c
+  store/dead.c
   store/delta.c
   store/dependents.c
   store/erased.c

@@ -161,7 +161,7 @@ void crowd_message(struct crowd_user *user, uint64_t id, const char *chat, uint6
     out_key_string(&out, "c", slice_str(chat));
     out_key_uint(&out, "n", n);
     out_key_string(&out, "k", slice_str("msg"));
-    if (user->keep_unread) out_key_bool(&out, "keep_unread", true);
+    out_key_bool(&out, "keep_unread", user->keep_unread);
     out_key(&out, "b");
     out_object(&out);
     out_key_raw(&out, "text", user->crowd->text);

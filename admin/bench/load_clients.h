@@ -35,7 +35,7 @@ struct crowd_user {
     /* The rest is for the hello of a web page (web_page.h), which owns the buffers. */
     struct buf pos, iv; /* pos is JSON. Empty: none. */
     int64_t epoch;      /* Sent with iv. */
-    bool keep_unread;   /* A web page sends this field with its messages. */
+    bool keep_unread;   /* A web page reports what it has read separately. */
 };
 
 struct crowd {

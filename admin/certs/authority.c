@@ -268,6 +268,8 @@ void authority_role(enum cert_role role, unsigned node, char alt[ALT_BYTES])
 {
     int bytes = snprintf(alt, ALT_BYTES, "URI:parley:%s", cert_role_name(role));
     if (role == CERT_NODE) snprintf(alt + bytes, ALT_BYTES - (size_t)bytes, "/%u", node);
+    /* With this name, a front-end can serve HTTPS to the proxies of admin/package/. */
+    if (role == CERT_FRONT_END) snprintf(alt + bytes, ALT_BYTES - (size_t)bytes, ",DNS:chatd");
 }
 
 int authority_sign(const struct authority *authority, const char *dir,

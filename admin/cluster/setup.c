@@ -19,6 +19,7 @@
 #include "admin/cli/installed.h"
 #include "admin/cli/key_option.h"
 #include "log/base/bytes.h"
+#include "raft/http/network.h"
 #include "raft/program/small_file.h"
 #include "raft/wire/identity.h"
 
@@ -229,18 +230,20 @@ static int write_file(const struct setup *setup, unsigned machine, const char *n
 
 static int write_settings(const struct setup *setup, unsigned i)
 {
-    char web[CLI_PATH_BYTES];
+    char web[CLI_PATH_BYTES], tls[64] = "";
+    if (!host_is_loopback(setup->machines[i - 1].host))
+        snprintf(tls, sizeof(tls), "tls-cert = %s/chat%u.pem\n", ETC, i);
     /* Assume that the web client is installed at the same path on every machine. If it is not found
      * on this machine, use the Debian package's path. */
     if (!installed_web(web)) snprintf(web, sizeof(web), "/usr/share/parley/web");
     const char *public_host = setup->host;
     const char *any = strchr(setup->machines[i - 1].host, ':') != NULL ? "[::]" : "0.0.0.0";
     int rv = write_file(setup, i, "chatd.ini",
-                        "[chatd]\nlisten = %s:%u\nops = 127.0.0.1:%u\nnodes = %s\n"
+                        "[chatd]\nlisten = %s:%u\n%sops = 127.0.0.1:%u\nnodes = %s\n"
                         "cluster-cert = %s/chat%u.pem\ncluster-ca = %s/ca.pem\n"
                         "web = %s\nindex = /var/cache/parley/search\n"
                         "data-key = " KEY_FILE_DEFAULT "\n%s%s%s",
-                        any, CHATD_PORT, CHATD_OPS_PORT, setup->seeds, ETC, i, ETC, web,
+                        any, CHATD_PORT, tls, CHATD_OPS_PORT, setup->seeds, ETC, i, ETC, web,
                         public_host[0] == '\0' ? "" : "origin = https://", public_host,
                         public_host[0] == '\0' ? "" : "\n");
     if (rv == 0)
@@ -334,15 +337,16 @@ static int link_authority(const struct setup *setup, unsigned i)
 static int write_certificates(const struct setup *setup, const struct authority *authority,
                               unsigned i)
 {
-    char name[16], alt[32];
+    char name[16], alt[ALT_BYTES];
     int rv = 0;
     for (unsigned k = 0; k < setup->per_machine && rv == 0; k++) {
         snprintf(name, sizeof(name), "node%u", node_number(setup, i, k));
-        snprintf(alt, sizeof(alt), "URI:parley:node/%u", node_number(setup, i, k));
+        authority_role(CERT_NODE, node_number(setup, i, k), alt);
         rv = sign(setup, authority, i, name, alt);
     }
     snprintf(name, sizeof(name), "chat%u", i);
-    if (rv == 0) rv = sign(setup, authority, i, name, "URI:parley:front-end");
+    authority_role(CERT_FRONT_END, 0, alt);
+    if (rv == 0) rv = sign(setup, authority, i, name, alt);
     if (rv == 0) rv = sign(setup, authority, i, "operator", "URI:parley:operator");
     return rv == 0 ? link_authority(setup, i) : rv;
 }
@@ -413,13 +417,18 @@ static void print_next_steps(const struct setup *setup)
         "  parley cluster init --nodes %s%s\n",
         setup->nodes, setup->count == 1 ? " --single-node" : "");
     address(setup->machines[0].host, CHATD_PORT, page);
-    printf("  parley invite --admin --url %s%s\n", host[0] == '\0' ? "http://" : "https://",
-           host[0] == '\0' ? page : host);
+    bool is_local = host_is_loopback(setup->machines[0].host);
+    printf("  parley invite --admin --url %s%s\n",
+           host[0] == '\0' && is_local ? "http://" : "https://",
+           host[0] != '\0' ? host
+           : is_local      ? page
+                           : "HOST");
     if (setup->cold->url[0] != '\0') printf("  parley org retention --hot-days 90\n");
-    if (host[0] != '\0')
+    if (host[0] != '\0' || !is_local)
         printf(
-            "To serve https://%s, set up a reverse proxy that terminates TLS, or set `tls-cert`.\n",
-            host);
+            "To serve https://%s, set up a reverse proxy that terminates TLS, or set `tls-cert` to "
+            "a certificate that browsers trust.\n",
+            host[0] != '\0' ? host : "HOST");
     printf("Each machine encrypts its data with its own key, " KEY_FILE_DEFAULT
            ". Back up the "
            "copies, %s/*/data.key.\n"

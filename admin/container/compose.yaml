@@ -47,6 +47,7 @@ x-chatd-environment: &chatd-environment
   CHATD_CLUSTER_CA: /run/secrets/ca.pem
   CHATD_CLUSTER_CERT: /run/secrets/front-end.pem
   CHATD_DATA_KEY: /run/keys/data.key
+  CHATD_PLAIN_HTTP: any # The ports are published only on localhost, but Docker hides that.
   CHATD_ORIGIN: http://localhost:8001 http://localhost:8002
 
 services:

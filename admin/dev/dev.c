@@ -54,7 +54,7 @@ static const struct command_option OPTIONS[] = {
     {"tls", NULL, "Serve HTTPS, with a certificate from a newly created authority",
      OPTION_FLAG(dev_options, https)},
     {"host", "NAME",
-     "Let users on other machines connect; NAME is this machine's host name or address",
+     "Let users on other machines connect over HTTPS; NAME is this machine's host name or address",
      OPTION_TEXT(dev_options, host)},
     {"web", "FOLDER", "Serve the web client from FOLDER", OPTION_TEXT(dev_options, web)},
     {"origin", "ORIGIN",
@@ -162,9 +162,10 @@ static int check_backup(struct dev *dev)
 
 static int run(struct cli *cli)
 {
-    const struct dev_options *options = cli->options;
+    struct dev_options chosen = *(const struct dev_options *)cli->options, *options = &chosen;
     struct dev dev = {.cli = cli, .options = options, .dir = cli->dir};
     const char *why;
+    options->https |= options->host[0] != '\0';
     if (cli->dir[0] == '\0' && cli_set_dir(cli->dir, "data", &why) != 0)
         return cli_fail(EXIT_USAGE, "the current folder's path is too long");
     if (strpbrk(options->host, ",: ") != NULL)

@@ -328,7 +328,7 @@ static bool txn_print(void *arg, index_t index, int64_t time_ms, const struct tx
     if (txn->trim != 0) number_put(dump, "trim", txn->trim);
     if (txn->forget != 0) number_put(dump, "forget", txn->forget);
     if (txn->forget_producers != 0) number_put(dump, "forget_producers", txn->forget_producers);
-    if (txn->keys_count != 0) number_put(dump, "keys", txn->keys_count);
+    if (txn->keys.count != 0) number_put(dump, "keys", txn->keys.count);
     if (txn->dependents_max != 0) number_put(dump, "dependents_max", txn->dependents_max);
     return line_end(dump) && txn_attributes_print(dump, txn) && txn_records_print(dump, txn) &&
            txn_cold_print(dump, txn);

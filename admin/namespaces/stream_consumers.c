@@ -109,9 +109,10 @@ static int reset_stream(struct task *task, const struct stream_target *target, c
                         info.last);
     err = app_stream_create(task, target->stream);
     if (err == 0)
-        err = app_stream_commit(task, target->stream,
-                                options->remove ? APP_COMMIT_REMOVE : APP_COMMIT_RESET, 0,
-                                &(struct app_consumer){.name = slice_str(name), .seq = to.seq});
+        err = app_stream_commit(
+            task, target->stream,
+            (struct app_commit){.how = options->remove ? APP_COMMIT_REMOVE : APP_COMMIT_RESET},
+            &(struct app_consumer){.name = slice_str(name), .seq = to.seq});
     return err == 0 ? 0 : stream_follower_fail(target, err, slice_str(""));
 }
 

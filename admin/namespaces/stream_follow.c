@@ -126,6 +126,16 @@ static bool is_finished(const struct stream_follower *follower)
            env_now_ms(follower->task->env) - follower->started_ms > 2 * (uint64_t)LEASE_MS;
 }
 
+/* One deleted stream must not stop the consumer of all the others. */
+static int pass_deletion(struct stream_follower *follower)
+{
+    const struct feed_row *gap = &follower->page.gap;
+    output_note("parley: %.*s was deleted with unread records up to %" PRIu64 "\n",
+                (int)gap->stream.len, (const char *)gap->stream.data, gap->seq);
+    follower->page.more = true;
+    return 0;
+}
+
 static int follow(struct stream_follower *follower)
 {
     struct task *task = follower->task;
@@ -140,6 +150,9 @@ static int follow(struct stream_follower *follower)
         monitor_leases(follower);
         if (follower->shared) err = rebalance(follower);
         if (err == 0) err = follower_read(task, &follower->request, &follower->page);
+        if (err == ERR_RESET && follower->page.gap_deleted && follower->shared &&
+            !follower->options->exact)
+            err = pass_deletion(follower);
         if (err != 0) break;
         write_page(follower);
         if (is_finished(follower)) break;

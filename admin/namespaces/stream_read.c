@@ -78,8 +78,9 @@ static int save_position(struct stream_reader *reader)
     for (unsigned tries = 0; tries < COMMIT_TRIES && err == ERR_UNKNOWN; tries++) {
         struct app_consumer consumer = {.name = slice_str(reader->options->consumer),
                                         .seq = reader->next - 1};
-        err = app_stream_commit(reader->link->task, reader->target.stream, APP_COMMIT_ADVANCE,
-                                reader->saved, &consumer);
+        err = app_stream_commit(
+            reader->link->task, reader->target.stream,
+            (struct app_commit){.how = APP_COMMIT_ADVANCE, .previous = reader->saved}, &consumer);
         if (err == 0 || err == ERR_GAP) reader->saved = consumer.seq;
     }
     if (err != ERR_GAP) return err;

@@ -64,10 +64,27 @@ int stream_position_parse(const char *flag, const char *text, struct stream_posi
     return cli_fail(EXIT_USAGE, "%s %s: expected SEQ or SEQ@EPOCH, such as 17 or 17@1", flag, text);
 }
 
+/* The rule of chatd/rpc/epoch.h, for scripts that use the commands. */
+static int check_confirmed(struct task *task, const struct stream_target *target)
+{
+    struct item_view mark;
+    struct slice application = db_name(task, APP_STREAM, target->stream.namespace);
+    int err =
+        db_get(task, slice_str(ORG_STREAM), db_name(task, ORG_UNCONFIRMED, application), &mark);
+    if (err != 0) return stream_fail(target, err);
+    if (mark.version == 0) return 0;
+    return cli_fail(EXIT_FAILED,
+                    "%s: the cluster was restored, and this number has no epoch: pass SEQ@EPOCH, "
+                    "or reset the application and run `parley restore confirm %.*s`",
+                    target->text, (int)application.len, (const char *)application.data);
+}
+
 int stream_position_check(struct task *task, const struct stream_target *target,
                           struct stream_position position)
 {
     seq_t common;
+    int rv = position.epoch == 0 && position.seq > 0 ? check_confirmed(task, target) : 0;
+    if (rv != 0) return rv;
     int err = history_check(task, target->stream, position.epoch, position.seq, &common);
     if (err != ERR_VERSION) return err == 0 ? 0 : stream_fail(target, err);
     return cli_fail(

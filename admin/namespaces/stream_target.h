@@ -33,7 +33,7 @@ struct stream_position {
 /* Parse `text`, the value of the option `flag`, as SEQ or SEQ@EPOCH. */
 MUST_CHECK int stream_position_parse(const char *flag, const char *text,
                                      struct stream_position *out);
-/* Fail if a restore has changed the records up to position.seq. */
+/* Fail if a restore has changed the records up to position.seq, or may have without an epoch. */
 MUST_CHECK int stream_position_check(struct task *task, const struct stream_target *target,
                                      struct stream_position position);
 

@@ -1,5 +1,6 @@
 # admin/restore/: the commands of `parley` that bring data back from backups and stopped nodes.
 target_sources(parley PRIVATE
+  confirm.c
   encryption.c
   feeds.c
   layout.c

@@ -226,6 +226,7 @@ static int restore_finish(struct restore_job *job)
     if (err == 0) err = restore_find_returned(job);
     if (err == 0 && (job->mixed || level_is_unfinished(job->backup.level)))
         repair_copies(link->task);
+    if (err == 0) err = restore_mark_applications(job);
     if (err == 0) err = skip_notifications(link);
     record_end(link, audit, err);
     if (err != 0) return cluster_fail(err);

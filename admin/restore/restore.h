@@ -52,6 +52,7 @@ struct restore_job {
      * them back. The array also lists accounts with conflicting credentials. All of them are
      * deactivated until the operator reviews them. Owned. */
     json_t *returned;
+    json_t *applications; /* Those that need a confirmation. It is in the task's memory. */
     struct refill refill;
     unsigned parts_count;      /* The number of partitions in the new cluster. */
     unsigned place;            /* The index in cli->nodes of the node that is receiving data. */
@@ -101,6 +102,12 @@ MUST_CHECK int restore_parse_replicas(void *field, const char *value, const char
 MUST_CHECK int restore_layout_plan(struct restore_job *job, struct form_data *out);
 /* Store the regions and the superseded clusters in partition 0, so that backups have them. */
 MUST_CHECK int restore_layout_save(struct restore_job *job);
+
+/* ---- confirm.c ---- */
+
+/* Require a confirmation for every application, and set `applications`. Returns 0 or an ERR_*. */
+MUST_CHECK int restore_mark_applications(struct restore_job *job);
+void restore_print_applications(const struct restore_job *job);
 
 /* ---- returned.c ---- */
 

@@ -65,6 +65,7 @@ static json_t *result_json(const struct restore_job *job)
                   (json_int_t)redone->messages_count, "members", (json_int_t)redone->members_count,
                   "accounts", (json_int_t)redone->accounts_count, "erased",
                   (json_int_t)redone->erased_count, "returned", job->returned);
+    json_object_set(json, "applications", job->applications);
     json_object_update_new(json, plan_json(job));
     return json;
 }
@@ -149,6 +150,7 @@ json_t *restore_report(struct restore_job *job)
     if (!output_is_json()) result_print(job);
     refill_print(&job->refill);
     restore_print_returned(job);
+    if (!drill_is_active()) restore_print_applications(job);
     if (job->redone.had_stale)
         fprintf(stderr,
                 "parley: warning: an earlier restore left out some of these revocations, so "

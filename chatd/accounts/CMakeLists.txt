@@ -9,6 +9,7 @@ target_sources(parley_chat PRIVATE
   login.c
   login_throttle.c
   op_device.c
+  op_direct.c
   op_invite.c
   op_passkey.c
   op_password.c

@@ -155,6 +155,7 @@ static void lookup_done(struct client_query *lookup, int err)
         out_object(&hook->fields);
         put_send_fields(&hook->fields, chat, hook->key, buf_bytes(&hook->message.text),
                         buf_bytes(&hook->message.name));
+        out_key_bool(&hook->fields, "keep_unread", false); /* A webhook never reads. */
         if (find_item(rows, slice_str(USER_HOOK_MENTIONS)).key.len > 0)
             put_mentions(&hook->fields, hook->message.mentions);
         out_object_end(&hook->fields);

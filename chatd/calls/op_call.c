@@ -41,17 +41,22 @@ static int check_join(struct rpc *rpc, struct change *change, struct room *room)
     return rpc_fail(rpc, FAULT_CROWDED, "this call is full (%d participants)", MEETING_MAX);
 }
 
+static void write_join_and_read(const struct change *change, struct room *room, struct db_txn *txn)
+{
+    group_if_same_role(txn, room, change->user);
+    write_call(change, room, txn);
+    if (txn->txn.records_count > 0) group_mark_read(txn, change->user);
+}
+
+/* The event that starts a call counts as read only if its author has nothing else unread. */
 static void write_join(const struct change *change, struct room *room, struct db_txn *txn)
 {
     group_if_same_role(txn, room, change->user);
     write_call(change, room, txn);
-}
-
-static void write_join_and_read(const struct change *change, struct room *room, struct db_txn *txn)
-{
-    write_join(change, room, txn);
-    /* Mark the call's start event as read for the user who starts the call. */
-    if (txn->txn.records_count > 0) group_mark_read(txn, change->user);
+    if (txn->txn.records_count > 0)
+        db_advance(txn,
+                   (struct txn_advance){.key = db_name(txn->task, CHAT_READ, change->user),
+                                        .flags = TXN_ADVANCE_WRITTEN | TXN_ADVANCE_IF_CURRENT});
 }
 
 static int op_call_join(struct rpc *rpc)
@@ -60,7 +65,8 @@ static int op_call_join(struct rpc *rpc)
         .answers_version = true, .check = check_join, .write = write_join};
     static const struct change_kind JOIN_AND_READ = {
         .answers_version = true, .check = check_join, .write = write_join_and_read};
-    const struct change_kind *kind = arg_flag(rpc->args, "keep_unread") ? &JOIN : &JOIN_AND_READ;
+    bool reads = arg_given(rpc->args, "keep_unread") && !arg_flag(rpc->args, "keep_unread");
+    const struct change_kind *kind = reads ? &JOIN_AND_READ : &JOIN;
     struct fault fault = {0};
     if (!rate_call(rpc_session(rpc), &fault)) return rpc_refuse(rpc, fault);
     int err = change_run(rpc, kind, NULL, 0, &(struct attendance){0});
@@ -100,7 +106,7 @@ const struct op_row CALL_OPS[] = {
              "already in the call on another device, this device replaces the other one.",
      .fields = FIELDS(
          GROUP_FIELD,
-         OPTIONAL("keep_unread", BOOL, "`true`: starting the call does not mark the chat as read")),
+         OPTIONAL("keep_unread", BOOL, "`false`: starting the call marks the whole chat as read")),
      .answers = FIELDS(
          ALWAYS(
              "ver", "int",

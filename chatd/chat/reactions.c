@@ -13,7 +13,6 @@ enum {
     /* Holds about 60,000 reactions. The list in use is kept even if it is larger. */
     CACHE_BYTES = 4 * 1024 * 1024,
     OVERHEAD_BYTES = 32, /* The overhead per reaction: its pointer in `all`, and malloc's header. */
-    UNSORTED_MAX = 256,  /* Sorting moves the whole list, so a search scans this many instead. */
 };
 
 struct reaction {
@@ -30,7 +29,6 @@ struct reactions {
     size_t bytes;
     uint64_t erased;
     seq_t last;
-    struct reactions_tally tally;
     struct reaction **all; /* The first `sorted_count` entries are sorted by reaction_order. */
     unsigned count, sorted_count, capacity, added_count;
     uint8_t key[]; /* The message's seq, then its chat. */
@@ -155,14 +153,6 @@ unsigned reactions_added(const struct reactions *reactions)
 
 /* ---- counting ---- */
 
-struct reactions_tally reactions_tally(struct reactions *reactions, struct reactions_tally known)
-{
-    if (reactions->last > known.last)
-        known = (struct reactions_tally){reactions->last, reactions->added_count};
-    if (known.last > reactions->tally.last) reactions->tally = known;
-    return reactions->tally;
-}
-
 static struct slice emoji_of(const struct reaction *one)
 {
     return (struct slice){one->text, one->emoji_len};
@@ -202,34 +192,6 @@ static void sort_added(struct reactions *reactions)
                                                                                    : added[--left];
     free(added);
     reactions->sorted_count = reactions->count;
-}
-
-/* Return the latest reaction with the user and emoji of `wanted`, whose seq is above all others. */
-static const struct reaction *find_latest(struct reactions *reactions, struct reaction *wanted)
-{
-    struct reaction **all = reactions->all;
-    if (reactions->count - reactions->sorted_count > UNSORTED_MAX) sort_added(reactions);
-    for (unsigned i = reactions->count; i > reactions->sorted_count; i--)
-        if (same_user_and_emoji(all[i - 1], wanted)) return all[i - 1];
-    unsigned low = 0;
-    for (unsigned high = reactions->sorted_count; low < high;) {
-        unsigned middle = (low + high) / 2;
-        if (reaction_order(&all[middle], &wanted) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low > 0 && same_user_and_emoji(all[low - 1], wanted) ? all[low - 1] : NULL;
-}
-
-seq_t reactions_find(struct reactions *reactions, const struct record_view *record)
-{
-    struct reaction *wanted = reaction_create(record);
-    if (wanted == NULL) return 0;
-    wanted->seq = UINT64_MAX;
-    const struct reaction *latest = find_latest(reactions, wanted);
-    free(wanted);
-    return latest != NULL && latest->on ? latest->seq : 0;
 }
 
 struct emoji {
@@ -299,6 +261,20 @@ static unsigned option_of(const struct reaction *one)
     bool digit = one->text[0] >= '1' && one->text[0] <= '9';
     return digit && slice_is(slice_from(emoji, 1), "\uFE0F\u20E3") ? (unsigned)(one->text[0] - '0')
                                                                    : 0;
+}
+
+enum reaction_effect reaction_effect(const struct record_view *record,
+                                     const struct record_view *earlier)
+{
+    struct reaction *one = reaction_create(record), *old = reaction_create(earlier);
+    enum reaction_effect effect = REACTION_UNRELATED;
+    if (one != NULL && old != NULL && same_user_and_emoji(one, old))
+        effect = one->on == old->on ? REACTION_REPEATS : REACTION_CHANGES;
+    else if (one != NULL && old != NULL && one->on && old->on && option_of(one) && option_of(old))
+        effect = REACTION_CHANGES;
+    free(one);
+    free(old);
+    return effect;
 }
 
 static int vote_order(const void *a, const void *b)

@@ -19,6 +19,12 @@ enum {
  * event's body. */
 bool reaction_on(struct slice body);
 
+/* What a reaction does to its author's earlier one on the same message. A vote for one option
+ * changes the vote for another. */
+enum reaction_effect { REACTION_UNRELATED, REACTION_REPEATS, REACTION_CHANGES };
+enum reaction_effect reaction_effect(const struct record_view *record,
+                                     const struct record_view *earlier);
+
 struct reactions; /* One message's reactions; reference counted. */
 
 /* An LRU cache of reaction lists. A zeroed struct is an empty cache. */
@@ -41,18 +47,6 @@ seq_t reactions_last(const struct reactions *reactions); /* The last added seq, 
 /* Return the number of reactions added, including erased ones. */
 unsigned reactions_added(const struct reactions *reactions);
 
-/* How many reaction events a message has up to the seq `last`. */
-struct reactions_tally {
-    seq_t last;
-    unsigned count;
-};
-/* Merge `known` with what the list knows, and return the later tally. It may count reactions that
- * were never added. */
-struct reactions_tally reactions_tally(struct reactions *reactions, struct reactions_tally known);
-
-/* Return the seq of the reaction that `record` would undo, or 0 if its author has no such
- * reaction. */
-seq_t reactions_find(struct reactions *reactions, const struct record_view *record);
 /* Append the field "r" with the totals as of seq `head`, unless there are no reactions. The format
  * is [[emoji, number of users, whether `user` is one of them], ...], most frequent first. */
 void reactions_write(struct reactions *reactions, seq_t head, struct slice user, struct buf *out);

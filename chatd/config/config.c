@@ -150,6 +150,8 @@ SETTER(no_proxy, config_list, config->outbound.exceptions, &config->outbound.exc
 _Static_assert((int)OUTBOUND_EXCEPTIONS_MAX == CONFIG_LIST_MAX, "config_list fills the exceptions");
 SETTER(outbound_dns, config_choice, &config->outbound.resolves, "proxy", "local",
        "expected `local` or `proxy`")
+SETTER(plain_http, config_choice, &config->plain_for_all, "any", "local",
+       "expected `local` or `any`")
 SETTER(compression, config_off, &config->no_compression)
 SETTER(previews, config_off, &config->no_previews)
 SETTER(health_messages, config_off, &config->no_health_messages)
@@ -456,6 +458,9 @@ static const struct option OPTIONS[] = {
      "trust X-Forwarded-For and X-Forwarded-Proto from reverse proxies at this IP address or "
      "in this network; repeatable",
      set_proxy},
+    {"plain-http", "local|any",
+     "without tls-cert, serve only loopback and the addresses in proxy, or anyone (default: local)",
+     set_plain_http},
     {"idle-timeout", "SECONDS",
      "close an idle HTTP connection after this time, which must exceed the load balancer's "
      "(default: 75)",
@@ -923,6 +928,7 @@ void front_config_warn_restart(struct diag *diag, const struct front_config *old
     for (size_t i = 0; i < old->proxies_count && alike; i++)
         alike = strcmp(old->proxies[i], new->proxies[i]) == 0;
     start_warn_restart(diag, "chatd", !alike, "proxy");
+    start_warn_restart(diag, "chatd", old->plain_for_all != new->plain_for_all, "plain-http");
     bool same = old->nodes_count == new->nodes_count;
     for (unsigned i = 0; i < old->nodes_count && same; i++)
         same = same_address(&old->nodes[i], &new->nodes[i]);

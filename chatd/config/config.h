@@ -83,6 +83,7 @@ struct front_config {
     size_t turns_count;
     char *proxies[CONFIG_LIST_MAX]; /* Addresses that tell for whom they ask. */
     size_t proxies_count;
+    bool plain_for_all;
     struct egress reach;            /* For URLs from operators and administrators. */
     struct egress user_reach;       /* For URLs that any user can choose. */
     struct outbound_proxy outbound; /* Those, oidc and the bucket point to it. */

@@ -126,6 +126,13 @@ struct slice reaction_tag(char out[CHAT_KEY_BYTES], struct slice author)
     return key_join(out, CHAT_KEY_BYTES, REACTION_TAG, number_text(hash64(author), 16, digits));
 }
 
+struct slice reactor_tag(char out[CHAT_KEY_BYTES], struct slice user, seq_t seq)
+{
+    char digits[NUMBER_BYTES_MAX];
+    return key_join(out, CHAT_KEY_BYTES, REACTOR_TAG,
+                    number_text(hash64_seed(user, seq), 16, digits));
+}
+
 bool tags_mention(struct slice tags, bool reply, struct slice user)
 {
     char tag[CHAT_KEY_BYTES];

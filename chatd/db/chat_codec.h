@@ -66,6 +66,8 @@ struct chat_rules chat_rules_of(const char *settings); /* JSON text, or NULL: no
 struct slice reply_mention_tag(char out[CHAT_KEY_BYTES], struct slice user);
 /* The tag of another user's reaction to a message by `author`. Borrowed from out. */
 struct slice reaction_tag(char out[CHAT_KEY_BYTES], struct slice author);
+/* The tag of the reactions of `user` to the message `seq`. */
+struct slice reactor_tag(char out[CHAT_KEY_BYTES], struct slice user, seq_t seq);
 /* Whether a record's encoded tags include `wanted`. */
 bool tags_contain(struct slice tags, struct slice wanted);
 /* Whether the tags of a message, or of a thread reply, mention this user in particular. */

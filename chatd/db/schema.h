@@ -159,6 +159,7 @@ enum { CHAT_IMPORT_KEYS_MAX = 8 }; /* The limit for scanning all CHAT_IMPORT key
 #define PIN_TAG "@pin"         /* A pin or an unpin. */
 #define REPLY_MENTION_TAG "@/" /* @/<hash of a user id> tags a reply that mentions the user. */
 #define REACTION_TAG "+/"      /* +/<hash of a user id> tags a reaction to their message. */
+#define REACTOR_TAG "=/"       /* =/<hash of a user id and a seq> tags their reactions to it. */
 #define FILE_TAG "@"           /* @<file id> tags a message that has, or had, the file attached. */
 /* @at/<time> gives an imported record's original time. The tag is added if the record is out of
  * order, or if the chat is already in use. */
@@ -577,7 +578,12 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE };
 #define ENCRYPTION_OFF "off"         /* No chat can be newly encrypted. */
 #define ENCRYPTION_ALLOWED "allowed" /* Users can turn on encryption in each chat. */
 #define ENCRYPTION_DEFAULT "default" /* Clients turn on encryption in new chats. */
-#define ORG_ENCRYPTED "encrypted"    /* Empty. Set before the first chat is encrypted. */
+/* unconfirmed/<application> is present from a restore until an operator confirms that the
+ * application has dropped its old positions. It is a bot's id, app/<namespace>, or SIGNED_TOKENS.
+ */
+#define ORG_UNCONFIRMED "unconfirmed/"
+#define SIGNED_TOKENS "signed-tokens"
+#define ORG_ENCRYPTED "encrypted" /* Empty. Set before the first chat is encrypted. */
 /* The user whom `parley trace` is tracing: a u64 expiry time, then the user id as a slice. */
 #define ORG_TRACE "trace"
 
@@ -670,6 +676,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
  * limit. */
 #define APP_CONSUMERS_FENCE "fence"
 #define APP_LEASE "lease/"       /* lease/<consumer> is present while an instance has the stream. */
+#define APP_OWNER "owner/"       /* owner/<consumer> holds a struct consumer_owner. */
 #define APP_DELETED "deleted"    /* Stamped by the stream's latest deletion. */
 #define APP_EXPIRY "expiry"      /* The marks of chatd/streams/key_expiry.h. */
 #define APP_RESTORED "restored/" /* restored/<epoch> holds the last seq that a restore kept. */

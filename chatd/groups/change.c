@@ -9,6 +9,7 @@
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/live/block.h"
+#include "chatd/live/direct.h"
 #include "chatd/live/visibility.h"
 
 enum {
@@ -102,6 +103,21 @@ static size_t filter_users(struct slice users[], size_t count, const bool flags[
     return kept;
 }
 
+/* A misspelled id, or a username in its place, would become a member that nobody is. */
+static int refuse_unknown(struct rpc *rpc, const struct slice users[], size_t count)
+{
+    const struct session *session = rpc_session(rpc);
+    if (session == NULL || direct_allows_unknown(session)) return 0;
+    for (size_t i = 0; i < count; i++) {
+        int err = slice_equal(users[i], rpc->user) ? 0 : direct_find_user(rpc->task, users[i]);
+        if (err == ERR_NOT_FOUND)
+            return rpc_fail(rpc, FAULT_FIELD, "no user has the id %.*s", (int)users[i].len,
+                            (const char *)users[i].data);
+        if (err != 0) return err;
+    }
+    return 0;
+}
+
 /* Remove from `users` anyone who has blocked the caller, whose account was erased, or whom the
  * caller cannot see. */
 static int keep_addable(struct rpc *rpc, struct change *change, struct slice users[], size_t *count)
@@ -148,6 +164,7 @@ int change_begin(struct rpc *rpc, struct change *change, struct slice users[], s
         budget_deposit(session->budget, (struct client_usage){.reads = 2 * moved, .writes = moved});
 
     int err = change->kind->effect == TARGETS_JOIN ? keep_addable(rpc, change, users, &count) : 0;
+    if (err == 0 && change->kind->effect == TARGETS_JOIN) err = refuse_unknown(rpc, users, count);
     change->user = rpc->user;
     change->targets = task_alloc(rpc->task, count * sizeof(change->targets[0]));
     change->targets_count = count;

@@ -117,8 +117,9 @@ static int create_direct(struct rpc *rpc, struct slice chat, bool allowed)
     if (err == 0 && !visible) return refuse_unreachable(rpc);
     if (err == 0)
         err = encrypted_check_identities(rpc, users, slice_equal(users[0], users[1]) ? 1 : 2);
+    if (err == 0 && rpc_session(rpc) == NULL) return ERR_CANCELED;
     struct direct_wait wait = {{.ready = direct_ready}, rpc->task};
-    if (err != 0 || direct_ensure(rpc->worker, rpc->user, chat, &wait.waiter)) return err;
+    if (err != 0 || direct_ensure(rpc_session(rpc), chat, &wait.waiter)) return err;
     err = task_wait(rpc->task);
     return err == ERR_PERM ? refuse_unreachable(rpc) : err;
 }

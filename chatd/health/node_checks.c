@@ -174,7 +174,8 @@ void check_disk_low(const struct health_facts *facts, const struct health_node *
 {
     (void)facts;
     if (health_flag(node->status, "disk_scarce") && !health_flag(node->status, "disk_tight"))
-        buf_str(text, "is low on disk space, so it rejects file uploads: free up space");
+        buf_str(text,
+                "is low on disk space, so it rejects uploads and stream appends: free up space");
 }
 
 void check_damage(const struct health_facts *facts, const struct health_node *node,

@@ -36,8 +36,10 @@ export class Action {
      */
     async update(what) {
         const fields = { c: this.c, key: randomId(), k: 'edit', re: this.s, b: bodyOf(what) };
-        await this.parley.checkEpoch(fields, this.epoch);
-        return this.parley.request('send', /** @type {any} */ (fields));
+        return this.parley.request(
+            'send',
+            /** @type {any} */ ({ ...fields, if_epoch: this.epoch }),
+        );
     }
 
     /**

@@ -296,7 +296,7 @@ export class Client {
         const mentioned = !this.lean && this.mentioned(ev);
         const mine = ev.u === this.me && !ev.scheduled;
         if (this.lean && this.inboxRequests > 0) this.inboxEvents.push(ev);
-        else if (this.inbox.event(ev, { mine, mentioned, reads: !this.mentions.sendFields.keep_unread })) {
+        else if (this.inbox.event(ev, { mine, mentioned })) {
             this.mentions.correctCount(ev.c, ev, this.inbox.rows.get(ev.c));
             this.emit('inbox');
         }

@@ -135,7 +135,6 @@ async function finish(client, dev) {
     const { identity, own } = client.session;
     const heir = new Client({ ...identity, dev }, own, client.store);
     heir.encryption.borrow(client.encryption);
-    heir.mentions.borrow(client.mentions);
     const left = () => [...heir.conversations.values()];
     /** @type {Promise<void>} */
     const sent = new Promise((resolve) => {

@@ -10,7 +10,8 @@
  * a lost push does no harm. */
 
 import { handleClick } from './actions.js';
-import { directId, randomId } from './base/ids.js';
+import { randomId } from './base/ids.js';
+import { Epochs, isRestore } from './connection/epochs.js';
 import { checkSize, Link, PAUSE_LAST_MS } from './connection/link.js';
 import { Refusal } from './connection/wire.js';
 import { BotEncryption } from './encryption/bot.js';
@@ -24,6 +25,8 @@ const FOLLOWED_MAX = 500; // Chats that hello follows again; of others the inbox
 const QUEUE_MAX = 100; // Events of a chat at hand; what is beyond is read when they are handled.
 const WAITING_MAX = 1000; // Messages without an answer; a program that does not wait must know.
 const RECIPIENTS_MAX = 10000; // Users that were looked up.
+const MARK_EVERY_MS = 1000; // How often a chat is marked as read while more of its events wait.
+const SEQ_FIELDS = ['re', 'th', 's', 'from', 'to', 'around', 'read', 'recv', 'if_head'];
 
 /**
  * An event in a chat. See `event` in PROTOCOL.md.
@@ -105,7 +108,8 @@ export class Message {
         const key = `answer ${s} ${++this.answers}`;
         try {
             const where = th ? { th } : { re: s };
-            return await this.parley.enqueue(c, what, { key, ...where, ...more }, true);
+            const fields = { key, if_epoch: this.epoch, ...where, ...more };
+            return await this.parley.enqueue(c, what, fields, true);
         } catch (/** @type {any} */ refusal) {
             if (refusal.t === 'REUSED') return {}; // Answered before, in other words.
             if (refusal.reason === 'restored') return {};
@@ -121,6 +125,8 @@ class Line {
     head = 0; // The last event there is.
     reading = false; // A question for events is on its way.
     followed = false;
+    unmarked = false; // Another user's event was handled, but is not marked as read yet.
+    markedAt = performance.now();
     /** The decryption of the first event in the queue, if it needed cold history. @type {Promise<unknown> | null} */
     decrypted = null;
 
@@ -174,8 +180,10 @@ export class Parley extends Link {
         this.waiting = 0;
         this.sent = 0;
         this.restores = 0;
-        /** @type {Set<string>} */
-        this.recipients = new Set();
+        /** Direct chats, by the other user's id. @type {Map<string, string>} */
+        this.recipients = new Map();
+        /** @private */
+        this.epochs = new Epochs(() => this.session.epoch);
         this.encryption = new BotEncryption(this, encryption || undefined, recoveryKey);
         this.renew();
         for (const kept of this.unsent.keys().sort()) this.say(kept, true).catch(() => {}); // Nobody waits.
@@ -221,7 +229,13 @@ export class Parley extends Link {
                 this.behind.delete(c); // And to the end of the row, if there is more.
                 const { restores } = this;
                 const event = await this.next(c, messagesOnly);
-                if (event && restores === this.restores) yield event;
+                if (event && restores === this.restores) {
+                    this.epochs.note(c, event.s, this.session.epoch, [
+                        event.s,
+                        event.th ?? event.s,
+                    ]);
+                    yield event;
+                }
                 if (restores !== this.restores) continue; // Its seq is not valid in the restored chat.
                 const line = this.lines.get(c);
                 if (event && line) this.handled(line, event);
@@ -235,7 +249,7 @@ export class Parley extends Link {
     /**
      * Sends a message exactly once. Resolves when a majority of nodes have it on disk, and rejects if
      * the server refuses it. Messages to the same chat are sent in the order of the calls.
-     * @param {string} to - a chat id (`c/...` or `d/.../...`) or a user id
+     * @param {string} to - a chat id (`c/...` or `d/.../...`), or a user's id or username
      * @param {string | object} what - the text, or a complete message body
      * @param {More} [more]
      * @returns {Promise<{s?: number, ts?: number, dup?: boolean}>}
@@ -283,7 +297,9 @@ export class Parley extends Link {
      * @returns {Promise<Result<Op>>}
      */
     request(op, fields, { signal } = {}) {
-        return this.limit(signal, (ended) => this.call(op, fields ?? {}, ended));
+        const { c = '' } = /** @type {{c?: string}} */ (fields ?? {});
+        const stamped = this.withEpoch(c, fields ?? {});
+        return this.limit(signal, (ended) => this.call(op, stamped, ended, true));
     }
 
     /**
@@ -292,13 +308,31 @@ export class Parley extends Link {
      * @param {string} op
      * @param {object} fields
      * @param {AbortSignal} [signal]
+     * @param {boolean} [foreign] - its seqs come from the program
      * @returns {Promise<any>}
      */
-    call(op, fields, signal) {
+    call(op, fields, signal, foreign = op === 'send') {
         const { k = 'msg', hot } = /** @type {{k?: string, hot?: boolean}} */ (fields);
-        if (op !== 'send') return this.insist(op, fields, !hot, signal);
         const { epoch } = this;
-        return this.insist(op, fields, k === 'msg', signal, () => this.checkEpoch(fields, epoch));
+        const prepare = op === 'send' ? async () => this.checkEpoch(fields, epoch) : undefined;
+        return this.insist(op, fields, op === 'send' ? k === 'msg' : !hot, signal, {
+            prepare,
+            foreign,
+        });
+    }
+
+    /**
+     * Adds the epoch in which the program got the request's seqs, if it got them from this instance.
+     * @private
+     * @param {string} c
+     * @param {any} fields
+     */
+    withEpoch(c, fields) {
+        const seqs = SEQ_FIELDS.map((name) => fields[name]).filter((s) => s > 0);
+        const epoch = fields.fwd
+            ? this.epochs.of(fields.fwd.c, [fields.fwd.s])
+            : this.epochs.of(c, seqs);
+        return epoch ? { if_epoch: epoch, ...fields } : fields;
     }
 
     /** Changes with each restore, and is null before the first connection. @ignore @returns {unknown} */
@@ -312,9 +346,8 @@ export class Parley extends Link {
      * @param {any} send - the fields of `send`
      * @param {unknown} epoch - when the program asked for it
      */
-    async checkEpoch({ c, re, th, fwd }, epoch) {
-        if ((epoch ?? this.epoch) === this.epoch) return;
-        if (!(re || th || fwd)) return this.savePosition(c);
+    checkEpoch({ re, th, fwd }, epoch) {
+        if ((epoch ?? this.epoch) === this.epoch || !(re || th || fwd)) return;
         const msg = 'the cluster was restored, so another message may have this number now';
         throw new Refusal({ code: 409, t: 'GONE', reason: 'restored', msg });
     }
@@ -325,14 +358,18 @@ export class Parley extends Link {
      * @param {object} fields
      * @param {boolean} retryCold - whether to wait until cold history is available
      * @param {AbortSignal} [signal]
-     * @param {() => Promise<void>} [prepare] - runs before each attempt
+     * @param {{prepare?: () => Promise<void>, foreign?: boolean}} [how] - `prepare` runs before each
+     *     attempt
      * @returns {Promise<any>}
      */
-    insist(op, fields, retryCold, signal, prepare) {
+    insist(op, fields, retryCold, signal, { prepare, foreign } = {}) {
         const attempt = async (/** @type {Call} */ call) => {
             await prepare?.();
             signal?.throwIfAborted();
-            return this.session.request(op, fields, { call });
+            return this.session.request(op, fields, { call, foreign }).catch((error) => {
+                if (isRestore(error)) this.epochs.reported(/** @type {any} */ (fields).c);
+                throw error;
+            });
         };
         return this.retry(
             attempt,
@@ -429,8 +466,6 @@ export class Parley extends Link {
 
     /** Fill the queue of c. @param {string} c @param {Line} line @param {boolean} hot */
     async read(c, line, hot) {
-        // An answer marks the chat as read, so a restart could not tell where its first message was.
-        if (this.positions.get(c) === null) this.positions.set(c, line.at);
         line.reading = true;
         try {
             const from = line.last + 1;
@@ -452,8 +487,11 @@ export class Parley extends Link {
     handled(line, { c, s, u }) {
         line.at = s;
         this.positions.set(c, s);
-        if (s >= line.head && u !== this.me)
-            this.session.request('mark', { c, read: s }).catch(() => {}); // The next one tells it, too.
+        line.unmarked ||= u !== this.me;
+        if (!line.unmarked || (s < line.head && performance.now() - line.markedAt < MARK_EVERY_MS))
+            return;
+        [line.unmarked, line.markedAt] = [false, performance.now()];
+        this.session.request('mark', { c, read: s }).catch(() => (line.unmarked = true));
     }
 
     /** Hear of c at once; that it is not followed costs time only. @param {string} c @param {Line} line */
@@ -539,30 +577,14 @@ export class Parley extends Link {
 
     // ---- Sending ---------------------------------------------------------------------------
 
-    /** @param {string} to - a chat id or a user id @param {AbortSignal} [signal] */
+    /** @param {string} to - as for send() @param {AbortSignal} [signal] @returns {Promise<string>} */
     async chatOf(to, signal) {
         await this.connected(signal);
-        if (to.includes('/')) return to;
-        const c = directId(to, this.me);
-        if (to === this.me || this.recipients.has(to)) return c;
-        const { ver, name } = await this.call('user.get', { user: to }, signal);
-        if (ver === 0 && !name) {
-            const { groups = [] } = await this.call('chat.find', { q: to, limit: 100 }, signal);
-            const channel = groups.find(
-                (/** @type {{title: string}} */ { title }) =>
-                    title.toLowerCase() === to.toLowerCase(),
-            );
-            if (channel) {
-                const msg = `"${to}" is the name of a channel, not the id of a user: pass "${channel.c}"`;
-                throw new Refusal({ code: 422, t: 'FIELD', msg });
-            }
-            // This is no error, because an application's user needs no profile to get messages.
-            console.warn(
-                `parley: no known user has the id "${to}". For a channel, pass its id (c/...). If the user exists, pass "${c}" to avoid this warning.`,
-            );
-        }
+        const known = to.includes('/') ? to : this.recipients.get(to);
+        if (known) return known;
+        const { c, user } = await this.call('chat.direct', { to }, signal);
         if (this.recipients.size >= RECIPIENTS_MAX) this.recipients.clear();
-        this.recipients.add(to);
+        if (user === to) this.recipients.set(to, c); // A username can pass to another user.
         return c;
     }
 
@@ -606,22 +628,6 @@ export class Parley extends Link {
     }
 
     /**
-     * Sending marks a chat as read, so a send that waited during a restore first saves where the
-     * unread messages begin.
-     * @private
-     * @param {string} c
-     */
-    async savePosition(c) {
-        if (this.positions.get(c) !== null) return;
-        try {
-            const { read } = await this.call('chat.get', { c });
-            this.positions.set(c, this.positions.get(c) ?? read);
-        } catch (/** @type {any} */ error) {
-            if (error.code !== 404) throw error;
-        }
-    }
-
-    /**
      * After a restore, a reply goes to the main chat. One from answer() does not, because its key
      * would suppress the answer to the next message that gets this seq.
      * @private
@@ -631,11 +637,11 @@ export class Parley extends Link {
      */
     async deliver(c, { send, id, epoch, isAnswer }, signal) {
         try {
-            return await this.encryption.send(c, send, id, epoch, signal);
+            return await this.encryption.send(c, this.withEpoch(c, send), id, epoch, signal);
         } catch (/** @type {any} */ error) {
             if (error.reason !== 'restored' || send.k !== 'msg' || isAnswer) throw error;
         }
-        const { re, th, ...rest } = send;
+        const { re, th, if_epoch: _, ...rest } = send;
         return this.encryption.send(c, rest, id, epoch, signal).catch((error) => {
             if (error.t !== 'REUSED') throw error;
             return { dup: true }; // The backup has the reply.

@@ -7,6 +7,7 @@
 #include "chatd/live/block.h"
 #include "chatd/live/visibility.h"
 #include "chatd/worker.h"
+#include "log/base/bytes.h"
 
 enum { ATTEMPTS_MAX = 3 }; /* Of a making whose outcome is not known: twice is once. */
 enum { CHECK_BLOCK };      /* Its place among the checks. */
@@ -18,6 +19,7 @@ struct direct_make {
     unsigned attempts_count;
     struct budget_waiter place; /* Limits the stacks that one user's visibility checks take. */
     struct slice by, other;     /* In direct->chat. */
+    bool allows_unknown;
 };
 
 static void make_send(struct direct_make *make);
@@ -92,6 +94,34 @@ static void make_send(struct direct_make *make)
     client_txn(direct->worker->client, &make->request);
 }
 
+bool direct_allows_unknown(const struct session *session)
+{
+    return session->errand || session->access.credential.kind == CREDENTIAL_TOKEN;
+}
+
+/* A direct chat in the user's list proves nothing, because anyone may have addressed that id. */
+int direct_find_user(struct task *task, struct slice user)
+{
+    struct store_query query = query_attributes(db_name(task, USER_STREAM, user), slice_str(""), 1);
+    struct item_view first;
+    int err = db_query(task, &query);
+    struct slice rows = buf_bytes(&query.rows);
+    if (err == 0 && next_item(&rows, &first) && slice_starts(first.key, USER_CHAT DIRECT_STREAM)) {
+        query.after = slice_str(USER_CHAT DIRECT_STREAM "\x7f"); /* After all ids. */
+        err = db_query(task, &query);
+    }
+    return err == ERR_NO_STREAM || (err == 0 && query.rows_count == 0) ? ERR_NOT_FOUND : err;
+}
+
+/* The recipient of an existing chat needs no check: it may have begun the chat over HTTP. */
+static int check_recipient(struct task *task, const struct direct_make *make)
+{
+    struct store_query query = {.kind = STORE_HEAD,
+                                .stream = {make->direct->chat, make->direct->chat_len}};
+    int err = db_query(task, &query);
+    return err == ERR_NO_STREAM ? direct_find_user(task, make->other) : err;
+}
+
 static void make_if_visible(struct task *task, void *arg)
 {
     struct direct_make *make = arg;
@@ -100,6 +130,7 @@ static void make_if_visible(struct task *task, void *arg)
     int err = task_sleep(task, 0); /* No waiter is called before direct_ensure has returned. */
     if (err == 0)
         err = visibility_check(task, direct->worker, make->by, &make->other, 1, VISIBLE_NOW, &seen);
+    if (err == 0 && seen && !make->allows_unknown) err = check_recipient(task, make);
     budget_leave(&make->place);
     if (err == 0 && seen) {
         make_send(make);
@@ -115,17 +146,19 @@ static void place_taken(struct budget_waiter *place)
     task_start(task_create(&make->direct->worker->scheduler), make_if_visible, make);
 }
 
-static void direct_begin(struct direct *direct, struct slice by)
+static void direct_begin(struct direct *direct, const struct session *session)
 {
+    struct slice by = session_user(session);
     struct worker *worker = direct->worker;
     struct slice chat = {direct->chat, direct->chat_len}, a, b;
     CHECK(chat_parse(chat, &a, &b) == CHAT_DIRECT);
     bool first = slice_equal(a, by);
     struct direct_make *make = mem_alloc(sizeof(*make));
     *make = (struct direct_make){.direct = direct, .by = first ? a : b, .other = first ? b : a};
+    make->allows_unknown = direct_allows_unknown(session);
     struct person *person;
     HASH_FIND(hh, worker->people, by.data, by.len, person);
-    if (org_open_to_all(worker) && (person == NULL || !person->guest.is))
+    if (make->allows_unknown && org_open_to_all(worker) && (person == NULL || !person->guest.is))
         make_send(make);
     else
         budget_take(budgets_payer(&worker->budgets), POOL_REQUESTS, &make->place, place_taken);
@@ -140,9 +173,9 @@ static void directs_bound(struct worker *worker)
     free(oldest);
 }
 
-bool direct_ensure(struct worker *worker, struct slice by, struct slice chat,
-                   struct direct_waiter *waiter)
+bool direct_ensure(const struct session *session, struct slice chat, struct direct_waiter *waiter)
 {
+    struct worker *worker = session->worker;
     struct direct *direct;
     HASH_FIND(hh, worker->directs, chat.data, chat.len, direct);
     if (direct != NULL && direct->there) return true;
@@ -159,7 +192,7 @@ bool direct_ensure(struct worker *worker, struct slice by, struct slice chat,
     waiter->next = NULL;
     *direct->waiters_end = waiter;
     direct->waiters_end = &waiter->next;
-    if (begin) direct_begin(direct, by);
+    if (begin) direct_begin(direct, session);
     return false;
 }
 

@@ -1,12 +1,44 @@
 /* chatd/live/org.c -- see org.h. Calls the log client. */
 #include "chatd/live/org.h"
 
+#include <stdlib.h>
+
 #include "chatd/live/session.h"
 #include "chatd/net/transport_csp.h"
 #include "chatd/worker.h"
 #include "log/base/pack.h"
 
 enum { RETRY_MS = 1000 };
+
+struct org_application {
+    UT_hash_handle hh;
+    char name[];
+};
+
+static struct org_application *find_unconfirmed(const struct org *org, struct slice name)
+{
+    struct org_application *found;
+    HASH_FIND(hh, org->unconfirmed, name.data, name.len, found);
+    return found;
+}
+
+static void apply_unconfirmed(struct org *org, struct slice name, bool present)
+{
+    struct org_application *application = find_unconfirmed(org, name);
+    if (application != NULL && !present) {
+        HASH_DEL(org->unconfirmed, application);
+        free(application);
+    } else if (application == NULL && present) {
+        application = mem_alloc(sizeof(*application) + name.len);
+        memcpy(application->name, name.data, name.len);
+        HASH_ADD_KEYPTR(hh, org->unconfirmed, application->name, name.len, application);
+    }
+}
+
+bool org_is_unconfirmed(const struct worker *worker, struct slice application)
+{
+    return find_unconfirmed(&worker->org, application) != NULL;
+}
 
 static void apply_trace(struct org *org, struct slice value)
 {
@@ -36,6 +68,9 @@ static void apply_emoji(struct org *org, struct slice value)
 static void org_item(void *arg, const struct item_view *item)
 {
     struct org *org = arg;
+    struct slice name;
+    if (key_strip(item->key, ORG_UNCONFIRMED, &name))
+        apply_unconfirmed(org, name, item->value.len > 0);
     if (slice_equal(item->key, slice_str(ORG_TRACE))) apply_trace(org, item->value);
     if (slice_equal(item->key, slice_str(ORG_FACTOR))) apply_factor_policy(org, item->value);
     if (slice_equal(item->key, slice_str(ORG_EMOJI))) apply_emoji(org, item->value);
@@ -131,6 +166,12 @@ void org_close(struct worker *worker)
     env_timer_stop(worker->env, &worker->org.retry);
     if (worker->org.tail != NULL) client_tail_close(worker->org.tail);
     worker->org.tail = NULL;
+    struct org_application *application = worker->org.unconfirmed, *next;
+    HASH_CLEAR(hh, worker->org.unconfirmed);
+    for (; application != NULL; application = next) {
+        next = application->hh.next;
+        free(application);
+    }
 }
 
 bool org_open_to_all(const struct worker *worker)

@@ -29,6 +29,7 @@ struct org {
     const char *announced;  /* The encryption policy last pushed to sessions, or NULL. */
     bool encrypted;         /* Some chat has been encrypted. */
     uint64_t emoji;         /* A hash of ORG_EMOJI, or 0. */
+    struct org_application *unconfirmed; /* See ORG_UNCONFIRMED. */
     org_announce *announce;
     int64_t trace_ms; /* When tracing of the user `traced` ends; 0 if tracing is off. */
     char traced[ID_BYTES_MAX];
@@ -43,6 +44,8 @@ void org_close(struct worker *worker); /* Call before client_destroy. */
 bool org_open_to_all(const struct worker *worker);
 /* The encryption policy for `hello`. It is "unknown" until it has been read. */
 const char *org_encryption(const struct worker *worker);
+/* Whether an operator has yet to confirm that the application was reset after a restore. */
+bool org_is_unconfirmed(const struct worker *worker, struct slice application);
 /* Whether `parley trace` is following this user's requests (see request_log.h). */
 bool org_traces(const struct worker *worker, struct slice user);
 

@@ -5,6 +5,7 @@
 #include "chatd/chat/reactions.h"
 #include "chatd/messages/send_prepare.h"
 #include "chatd/proto/actions.h"
+#include "chatd/proto/poll.h"
 
 enum {
     SEND_KEY_BYTES_MAX = 128,
@@ -83,6 +84,7 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     if (kind == EVENT_REACT || kind == EVENT_PIN) check_toggle(kind, roster != 0, op, args);
     if ((kind == EVENT_MSG || kind == EVENT_EDIT) && id_is_bot(session_user(session)))
         actions_validate(args);
+    if (kind == EVENT_MSG || kind == EVENT_EDIT) poll_validate(args);
 
     struct mentions mentions = {0};
     struct buf payload = {0};
@@ -98,9 +100,12 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     struct send *send = send_create(session, op->id, &payload, &mentions);
     send->chat_len = (uint8_t)KEY_IN(send->chat, "", chat).len;
     send->kind = kind;
-    send->commit.keep_unread = arg_flag(args, "keep_unread");
+    send->commit.keep_unread =
+        arg_given(args, "keep_unread") ? arg_flag(args, "keep_unread") : !scheduled;
     send->commit.scheduled = scheduled;
     send->reply.broadcast = broadcast;
+    const struct value *b = value_member(op->args, "b");
+    send->sender.reaction.is_bare = value_count(b) == 1u + (value_member(b, "on") != NULL);
     send->n = n;
     send->if_head = if_head;
     send->commit.roster = roster;
@@ -220,10 +225,9 @@ const struct op_row SEND_OPS[] = {
          OPTIONAL("scheduled", BOOL,
                   "`true` for a scheduled `msg`: sending it does not mark the chat "
                   "or thread as read"),
-         OPTIONAL(
-             "keep_unread", BOOL,
-             "`true`: [mark only this message as read](PROTOCOL.md#reading-part-of-a-chat), and "
-             "not the unread ones before it"),
+         OPTIONAL("keep_unread", BOOL,
+                  "`false` also [marks the earlier messages as "
+                  "read](PROTOCOL.md#reading-part-of-a-chat); by default, only this one is"),
          OPTIONAL("if_head", SEQ, "send only if the chat's last event still has this seq",
                   .absent = -1),
          OPTIONAL("roster", INT,

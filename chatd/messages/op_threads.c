@@ -161,7 +161,8 @@ static int skip_deleted(struct task *task, const struct followed threads[], unsi
         if (thread->seq == thread->thread) continue;
         if (errs[i] != ERR_REJECTED)
             err = errs[i];
-        else if (thread->seq <= thread_reads_of(&chat->reads, thread->thread))
+        else if (thread->seq <= thread_reads_of(&chat->reads, thread->thread) ||
+                 slice_equal(thread->by, chat->user))
             err = thread_latest_reply(task, chat->reads.joined, &shown[i]);
         /* If no replies are left, report the user as the author, as for a newly followed thread. */
         if (shown[i].seq == thread->thread) shown[i].by = chat->user;
@@ -172,10 +173,8 @@ static int skip_deleted(struct task *task, const struct followed threads[], unsi
 static void write_thread(const struct followed *thread, const struct replies_query *chat,
                          struct buf *out)
 {
-    bool own = slice_equal(thread->by, chat->user), replied = own && thread->seq != thread->thread;
+    bool own = slice_equal(thread->by, chat->user);
     seq_t read = thread_reads_of(&chat->reads, thread->thread);
-    /* Replying marks the thread as read, but the new read position may not be stored yet. */
-    if (replied && read < thread->seq) read = thread->seq;
     out_object(out);
     out_key_string(out, "c", thread->chat);
     out_key_uint(out, "th", thread->thread);

@@ -110,9 +110,8 @@ int reactions_read(const struct reaction_reader *reader, struct message_reaction
         one->list = reactions_get(&room->rooms->reactions, room_chat(room), one->message,
                                   room->reactions_erased);
         task_defer(reader->task, release, one->list);
-        if (!one->search_only)
-            budget_charge(budgets_payer(room->rooms->budgets),
-                          (uint64_t)reactions_added(one->list) * CACHED_NS);
+        budget_charge(budgets_payer(room->rooms->budgets),
+                      (uint64_t)reactions_added(one->list) * CACHED_NS);
         if (!reactions_complete(one) && reactions_added(one->list) < MANY_REACTIONS)
             few[few_count++] = one;
     }

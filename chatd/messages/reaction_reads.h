@@ -10,7 +10,6 @@ struct message_reactions {
     seq_t message;
     seq_t last;             /* Read the reactions up to this seq. 0 if the message has none. */
     struct reactions *list; /* The result, in the task's memory. NULL if `last` is 0. */
-    bool search_only;       /* The caller looks up one reaction, and is not charged for a scan. */
 };
 
 struct reaction_reader {

@@ -45,6 +45,15 @@ struct send_delivery {
     bool waited;
 };
 
+/* What the sender's earlier reactions to the message say about this one. */
+struct send_reaction {
+    bool is_bare;  /* Its body has only `e` and `on`. */
+    bool frequent; /* They have used up their own share of the message's limit. */
+    bool changes;  /* It changes one of them. */
+    /* If `last` is not 0, it only repeats that event, and the transaction has no record. */
+    struct outcome repeated;
+};
+
 struct send_sender {
     enum role role;
     bool archived;          /* The group is archived, according to the cached state. */
@@ -54,6 +63,7 @@ struct send_sender {
     bool internal;
     int64_t silenced_until_ms;
     struct send_delivery delivery;
+    struct send_reaction reaction;
 };
 
 /* The message that a forward copies. */
@@ -88,7 +98,6 @@ struct send_commit {
     unsigned archive_check_at; /* The index of the check that the group is not archived, or 0. */
     unsigned tagged_count;     /* The number of mentions that fit in the record. */
     unsigned key_attempts; /* Commit attempts so far, or 0 if the send has no idempotency key. */
-    seq_t withdrawn;       /* The reaction that this send removes and erases, or 0. */
     uint64_t proposed_us;
     /* The transaction has no record, because plain text was sent to an encrypted chat. */
     bool withheld;

@@ -39,9 +39,6 @@ static void target_checks(const struct send *send, struct slice member, struct t
     if (send->kind == EVENT_MSG ? !send->reply.continues : send->target.readable)
         checks[TARGET_EXISTS] =
             (struct txn_check){.kind = TXN_IF_NOT_ERASED, .number = send_target(send)};
-    /* When removing a reaction, check the reaction instead. That covers the message too, because
-     * deleting a message erases its reactions. */
-    if (send->commit.withdrawn != 0) checks[TARGET_EXISTS].number = send->commit.withdrawn;
     /* Deny the send with a check that always fails: the stream does exist. */
     if (verdict == VERDICT_DENIED)
         checks[TARGET_ALLOWED] = (struct txn_check){.kind = TXN_IF_STREAM_ABSENT};

@@ -19,6 +19,7 @@
 #include "chatd/messages/send_checks.h"
 #include "chatd/messages/send_limits.h"
 #include "chatd/messages/send_reply.h"
+#include "log/base/level.h"
 
 /* The most commit attempts for a send with an idempotency key. See retry_key. */
 enum { KEY_ATTEMPTS_MAX = 8 };
@@ -48,7 +49,7 @@ static void read_encryption(struct send *send, void (*done)(struct client_query 
 /* Collect the record's tags, in order of priority: files, a reply's mention tags
  * (reply_mention_tag), the ids of mentioned users, and the ids of the thread's other followers. If
  * the record has no space for a user's tag, the user gets a `told` event (send_reply.c). A reaction
- * has only its reaction_tag. `memory` is the storage for the mention tags. */
+ * has only its reactor_tag and reaction_tag. `memory` is the storage for the mention tags. */
 static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX],
                             char memory[RECORD_TAGS_MAX][CHAT_KEY_BYTES])
 {
@@ -64,6 +65,9 @@ static unsigned record_tags(struct send *send, struct slice tags[RECORD_TAGS_MAX
         return count;
     }
     CHECK(count + send->mentions.named_count <= RECORD_TAGS_MAX);
+    /* Below this level, a front-end of 0.5 could store a later reaction without the tag. */
+    if (send->kind == EVENT_REACT && client_level(send->call.worker->client) >= LEVEL_REACTOR_TAGS)
+        tags[count++] = reactor_tag(memory[1], send_user(send), send->re);
     if (send->kind == EVENT_REACT && !send->target.own)
         tags[count++] =
             reaction_tag(memory[0], (struct slice){send->reply.author, send->reply.author_len});
@@ -129,15 +133,16 @@ static void propose(struct sending *sending)
                       .sets_count = send->mentions.all || send->target.reaction,
                       .advances = receipts,
                       .advances_count = receipts_count(send),
-                      .erases = deletion ? &send->re : &send->commit.withdrawn,
-                      .erases_count = deletion || send->commit.withdrawn != 0,
+                      .erases = &send->re,
+                      .erases_count = deletion,
                       .dependents_max = send_dependents_max(send),
                       .records = &record,
                       .records_count = send->kind != EVENT_NONE};
     if (send->kind == EVENT_NONE || send->original.seq != 0 || send->refused == SEND_NO_FILE)
         txn.flags = TXN_ANY_CONTENT;
-    if (is_reencrypted(send) || send->mentions.groups_count > 0) txn.flags = TXN_ANY_CONTENT;
-    if (send->commit.withheld)
+    if (is_reencrypted(send) || send->mentions.groups_count > 0 || send->kind == EVENT_REACT)
+        txn.flags = TXN_ANY_CONTENT;
+    if (send->commit.withheld || send->sender.reaction.repeated.last != 0)
         txn = (struct txn){.stream = txn.stream,
                            .producer = txn.producer,
                            .n = txn.n,
@@ -206,10 +211,11 @@ static void refuse_reused(struct send *send)
 /* A retry must have the same content as the first attempt, and normally the log store checks that.
  * Return true if the front-end must check instead. This applies to forwards, and to plain text that
  * the transaction omitted. It also applies to mentions of user groups, because a group's members
- * may have changed. */
+ * may have changed, and to reactions, because one attempt may change nothing while another does. */
 static bool is_compared_here(const struct send *send)
 {
     return send->original.seq != 0 || send->commit.withheld ||
+           (send->kind == EVENT_REACT && !is_reencrypted(send)) ||
            (send->mentions.groups_count > 0 && !is_reencrypted(send));
 }
 
@@ -372,6 +378,10 @@ static void answer(struct send *send)
         refuse_reused(send);
     } else if (outcome->status != 0) { /* ERR_NO_STREAM, from a `void` sent to a missing chat. */
         send_refuse(send, &(struct fault){.kind = FAULT_NOCHAT}, false);
+    } else if (outcome->last == 0 && send->kind == EVENT_REACT && !send->commit.withheld) {
+        if (send->sender.reaction.repeated.last != 0)
+            send->commit.outcome = send->sender.reaction.repeated;
+        send_ok(send);
     } else if (!outcome->duplicate && may_need_copy(send)) {
         send_run(send, finish_with_copy);
     } else if (!outcome->duplicate && leaves_own_event_unread(send)) {

@@ -1,28 +1,24 @@
 /* chatd/messages/send_limits.c -- see send_limits.h.
  *
- * Removing a reaction is an event too, and counts toward the message's limit. Normally nothing
- * checks that the reaction exists. One user could thus use up the limit with bogus removals, and
- * nobody else could remove a reaction. The last REACTIONS_MAX events are therefore reserved for
- * checked removals, which verify that the reaction exists. A checked removal also erases its
- * reaction, so it can happen only once per reaction. */
+ * A reaction that changes nothing is not stored. Each user's first OWN_EVENTS reaction events on a
+ * message count against its whole limit. Further ones are accepted only while the message has
+ * fewer than SHARED_MAX, so that nobody can use up the reactions of others. */
 #include "chatd/messages/send_limits.h"
 
 #include "chatd/chat/pins.h"
-#include "chatd/messages/reaction_reads.h"
 
 enum {
     EDITS_MAX = 1000,
     PINS_MAX = 1000,
     /* Reactions are limited because a worker reads all of them to show the message. */
     REACTIONS_MAX = 10000,
-    UNCHECKED_MAX = 2 * REACTIONS_MAX,
-    /* Once a message has this many reaction events, each removal looks up its reaction first. This
-     * threshold is below UNCHECKED_MAX to allow for sends in flight. */
-    CHECKED_FROM = UNCHECKED_MAX - REACTIONS_MAX / 2,
-    CHECKED_MAX = UNCHECKED_MAX + REACTIONS_MAX,
+    OWN_EVENTS = 50,
+    SHARED_MAX = 2000,
+    REMOVALS_MAX = 3 * REACTIONS_MAX, /* Version 0.5 stored up to this many events. */
 };
-_Static_assert(EDITS_MAX + PINS_MAX + 1 + CHECKED_MAX <= DEPENDENTS_MAX,
+_Static_assert(EDITS_MAX + PINS_MAX + 1 + REMOVALS_MAX <= DEPENDENTS_MAX,
                "no kind displaces another");
+_Static_assert((int)OWN_EVENTS < (int)TAG_SEQS_MAX, "a tag lists that many events");
 
 static bool has_own_limit(const struct send *send)
 {
@@ -40,8 +36,9 @@ uint32_t send_dependents_max(const struct send *send)
     if (!has_own_limit(send)) return 0;
     if (send->kind == EVENT_EDIT) return EDITS_MAX;
     if (send->kind == EVENT_PIN) return is_removal(send) ? PINS_MAX + 1 : PINS_MAX;
-    if (send->commit.withdrawn != 0) return CHECKED_MAX;
-    return is_removal(send) ? UNCHECKED_MAX : REACTIONS_MAX;
+    if (is_removal(send) && (send->sender.reaction.changes || !send->sender.reaction.frequent))
+        return REMOVALS_MAX;
+    return send->sender.reaction.frequent ? SHARED_MAX : REACTIONS_MAX;
 }
 
 struct fault send_limit_fault(const struct send *send)
@@ -56,17 +53,14 @@ struct fault send_limit_fault(const struct send *send)
     else if (send->kind == EVENT_PIN)
         (void)fault_set(&fault, FAULT_BIG, "a message can be pinned and unpinned at most %d times",
                         PINS_MAX);
+    else if (send->sender.reaction.frequent)
+        (void)fault_set(&fault, FAULT_BIG,
+                        "you can change your reactions to a busy message at most %d times",
+                        OWN_EVENTS);
     else
         (void)fault_set(&fault, FAULT_BIG, "this message has reached its limit of %d reactions",
                         REACTIONS_MAX);
     return fault;
-}
-
-bool send_may_need_reserve(const struct send *send, const struct room *room)
-{
-    return send->kind == EVENT_REACT && room->head.last >= send->re + CHECKED_FROM &&
-           send->sender.role != ROLE_NONE && send->target.readable &&
-           send->target.kind == EVENT_MSG && has_own_limit(send) && is_removal(send);
 }
 
 struct send_read {
@@ -92,59 +86,57 @@ int send_check_pins(struct task *task, struct send *send, struct fault *fault)
                      "a chat can have at most %d pinned messages: unpin one first", PINNED_MAX);
 }
 
-/* Count the message's reaction events after seq *last, add the result to *count, and set *last to
- * the latest one. This reads only the index of references, which has at most DEPENDENTS_MAX entries
- * per message. */
-static int count_reactions(struct task *task, const struct send *send, seq_t *last, unsigned *count,
-                           uint64_t *version)
+/* Whether an earlier send of the connection may still change the reactions that the store has. */
+static bool may_be_overtaken(struct send *send)
 {
-    uint8_t after[QUERY_AFTER_BYTES];
-    put_u64(after, send->re);
-    put_u64(after + sizeof(seq_t), *last);
-    for (bool more = true; more;) {
-        struct store_query query = {.kind = STORE_ABOUT,
-                                    .stream = send_chat(send),
-                                    .picks = {after, sizeof(seq_t)},
-                                    .after = {after, sizeof(after)},
-                                    .limit_count = QUERY_PICKS_MAX,
-                                    .limit_bytes = DB_PAGE_BYTES};
-        int err = db_query(task, &query);
-        if (err != 0) return err;
-        more = false;
-        for (struct reader r = reader_of(buf_bytes(&query.rows)); reader_left(&r) > 0;) {
-            struct ref_view ref;
-            ref_decode(&r, &ref);
-            if (r.failed) return ERR_CORRUPT;
-            put_u64(after + sizeof(seq_t), ref.seq);
-            more = query.more;
-            if (ref.kind != EVENT_REACT) continue;
-            *last = ref.seq;
-            ++*count;
-        }
-        *version = query.head.version;
+    const struct seat *seat = send_seat(send);
+    if (seat == NULL) return true;
+    for (struct sending *at = seat->sends.first; at != NULL && at != &send->sending;
+         at = at->next) {
+        const struct send *other = CONTAINER_OF(at, struct send, sending);
+        if (other->kind == EVENT_DEL ||
+            (other->kind == EVENT_REACT && other->re == send->re &&
+             !slice_equal(buf_bytes(&other->payload), buf_bytes(&send->payload))))
+            return true;
     }
-    return 0;
+    return false;
 }
 
-int send_find_withdrawn(struct task *task, struct send *send, struct room *room)
+/* If the earlier reaction is unknown, the new one is stored. That is the case for those from
+ * version 0.5 and from imports, which have no tag, and for those in cold history. */
+int send_read_reactions(struct task *task, struct send *send)
 {
-    struct reaction_reader reader = {
-        .task = task, .read = read_chat, .arg = &(struct send_read){task, send}};
-    struct reactions *cached =
-        reactions_get(&room->rooms->reactions, send_chat(send), send->re, room->reactions_erased);
-    struct reactions_tally tally = reactions_tally(cached, (struct reactions_tally){0});
-    uint64_t version = 0;
-    int err = count_reactions(task, send, &tally.last, &tally.count, &version);
-    (void)reactions_tally(cached, tally); /* The next removal continues from here. */
-    reactions_release(cached);
-    if (err != 0 || tally.count < CHECKED_FROM) return err;
-    struct message_reactions reactions = {
-        .message = send->re, .last = tally.last, .search_only = true};
-    err = call_await_room(task, &send->call, version, &reader.room);
-    if (err == 0) err = reactions_read(&reader, (struct message_reactions *[]){&reactions}, 1, 1);
-    if (err != 0) return err;
-    if (!reactions_complete(&reactions)) return ERR_BUSY;
-    struct record_view record = send_record(send);
-    send->commit.withdrawn = reactions_find(reactions.list, &record);
+    char tag[CHAT_KEY_BYTES];
+    bool uncertain = may_be_overtaken(send);
+    struct store_query query = query_page(STORE_TAG, send_chat(send), TAG_SEQS_MAX);
+    query.prefix = reactor_tag(tag, send_user(send), send->re);
+    int err = db_query(task, &query);
+    if (err != 0 || query.rows_count == 0) return err == ERR_NO_STREAM ? 0 : err;
+    send->sender.reaction.frequent = query.rows_count >= OWN_EVENTS;
+    struct buf *seqs = task_buf(task);
+    struct slice rows = buf_bytes(&query.rows);
+    for (struct item_view item; next_item(&rows, &item);)
+        buf_u64(seqs, item.seq);
+    query = query_page(STORE_PICKED, send_chat(send), TAG_SEQS_MAX);
+    query.picks = buf_bytes(seqs);
+    query.hot_only = true;
+    err = db_query(task, &query);
+    if (err != 0 || query.more) return err == ERR_COLD || err == ERR_RESET ? 0 : err;
+    struct record_view own = send_record(send);
+    rows = buf_bytes(&query.rows);
+    for (struct record_view record; next_record(&rows, &record);) {
+        enum reaction_effect effect = reaction_effect(&own, &record);
+        if (record.ref != send->re || effect == REACTION_UNRELATED) continue;
+        send->sender.reaction.changes = effect == REACTION_CHANGES;
+        bool adds_nothing =
+            !send->sender.reaction.changes &&
+            (send->sender.reaction.is_bare || slice_equal(event_body(&own), event_body(&record)));
+        struct outcome *repeated = &send->sender.reaction.repeated;
+        *repeated = (struct outcome){.duplicate = true,
+                                     .last = adds_nothing && !uncertain ? record.seq : 0,
+                                     .ordinal = record.ordinal,
+                                     .time_ms = record.time_ms};
+        memcpy(repeated->chain, record.chain, sizeof(record.chain));
+    }
     return 0;
 }

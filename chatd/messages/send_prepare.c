@@ -109,8 +109,11 @@ static bool needs_online(const struct send *send)
 static void check_and_commit(struct task *task, struct send *send)
 {
     struct fault fault = {0};
-    if ((needs_online(send) && mention_online(task, send, &fault) != 0) ||
-        send_check_pins(task, send, &fault) != 0)
+    int err = send->kind == EVENT_REACT ? send_read_reactions(task, send) : 0;
+    if (err != 0)
+        fail_unsent(send, err);
+    else if ((needs_online(send) && mention_online(task, send, &fault) != 0) ||
+             send_check_pins(task, send, &fault) != 0)
         send_refuse(send, &fault, false);
     else
         send_commit(send);
@@ -123,8 +126,7 @@ static void write_prerequisites(struct task *task, struct send *send)
 {
     bool deletes = send->kind == EVENT_DEL && send->sender.role != ROLE_NONE &&
                    target_verdict(send->kind, send->sender.role, &send->target) != VERDICT_DENIED;
-    seq_t erased = deletes ? send->re : send->commit.withdrawn;
-    int err = erased != 0 ? preserve_erased(task, send, erased) : 0;
+    int err = deletes ? preserve_erased(task, send, send->re) : 0;
     if (err == 0 && send->thread != 0) err = find_old_dm(task, send);
     struct seat *seat = send_seat(send);
     if (err == 0 && seat == NULL) err = ERR_CANCELED;
@@ -269,8 +271,7 @@ static void look_up(struct task *task, struct send *send)
         send_commit(send);
         return;
     }
-    if (send_may_need_reserve(send, room)) err = send_find_withdrawn(task, send, room);
-    if (err == 0) err = drop_old_role(task, send);
+    err = drop_old_role(task, send);
     if (err == 0) err = audit_deletion(task, send);
     if (err == 0)
         write_prerequisites(task, send);
@@ -325,7 +326,7 @@ static bool find_target(struct send *send, struct room *room)
     if (send->kind == EVENT_DEL)
         return send->target.own && send->target.kind == EVENT_MSG && !event->threaded;
     if (send->kind == EVENT_EDIT) return send->target.own;
-    if (send->thread == 0) return !send_may_need_reserve(send, room);
+    if (send->thread == 0) return true;
     struct reader tags = reader_of(event->tags);
     bool may_mention = read_varint(&tags) > 0;
     for (seq_t seq = send->thread + 1; (event = room_event_find(room, seq)) != NULL; seq++)
@@ -388,7 +389,7 @@ static void room_loaded(struct room_waiter *waiter, int err)
         send_run(send, look_up);
     else if (send->thread != 0 || send->kind == EVENT_DEL)
         send_run(send, write_prerequisites);
-    else if (needs_online(send) || send->kind == EVENT_PIN)
+    else if (needs_online(send) || send->kind == EVENT_PIN || send->kind == EVENT_REACT)
         send_run(send, check_and_commit);
     else
         send_commit(send);
@@ -399,6 +400,12 @@ static void direct_created(struct direct_waiter *waiter, int err)
     struct send *send = CONTAINER_OF(waiter, struct send, direct);
     if (err == ERR_PERM) {
         struct fault fault = send_block_fault(send);
+        send_refuse(send, &fault, false);
+    } else if (err == ERR_NOT_FOUND) {
+        struct fault fault = {.kind = FAULT_NOCHAT,
+                              .msg =
+                                  "no user has the other id in this direct chat, so nothing was "
+                                  "sent: chat.direct finds a user's chat"};
         send_refuse(send, &fault, false);
     } else if (err != 0) {
         fail_unsent(send, err);
@@ -414,8 +421,7 @@ static void check_chat(struct send *send, struct seat *seat)
     send->direct.ready = direct_created;
     if (send_target(send) != 0 || (!direct && send->kind != EVENT_NONE))
         room_when_loaded(seat->room, &send->room_waiter);
-    else if (!direct ||
-             direct_ensure(send->call.worker, send_user(send), send_chat(send), &send->direct))
+    else if (!direct || direct_ensure(send->call.session, send_chat(send), &send->direct))
         send_commit(send);
 }
 

@@ -236,6 +236,7 @@ int transport_create(uv_loop_t *loop, const struct transport_config *config,
     t->ping = message_raw((struct slice){ping, sizeof(ping)});
     t->alive = message_text(slice_str("{}"));
     transport_origins(t, config->origins, config->origins_count);
+    t->proxies.plain_for_all = config->plain_for_all;
     CHECK(config->proxies_count <= TRANSPORT_PROXIES_MAX);
     for (; t->proxies.count < config->proxies_count; t->proxies.count++)
         CHECK(transport_proxy_parse(config->proxies[t->proxies.count],

@@ -126,6 +126,7 @@ struct transport_config {
     size_t origins_count;
     const char *const *proxies; /* Whose X-Forwarded-For is believed; copied. */
     size_t proxies_count;
+    bool plain_for_all; /* Otherwise, only loopback and the proxies get service without TLS. */
     const struct webroot *files;   /* Borrowed as long as the transport lives; may be NULL. */
     struct https *https;           /* Borrowed likewise; NULL: clients speak HTTP. */
     struct transport_group *group; /* Borrowed likewise; NULL: conns_max is not shared. */

@@ -102,6 +102,13 @@ static int judge(struct conn *conn, const char **why)
     return 429;
 }
 
+static bool is_loopback(const uint8_t address[16])
+{
+    struct in6_addr ip;
+    memcpy(&ip, address, sizeof(ip));
+    return IN6_IS_ADDR_LOOPBACK(&ip) || (IN6_IS_ADDR_V4MAPPED(&ip) && address[12] == 127);
+}
+
 static void serve(struct transport *t, int fd, const struct sockaddr_storage *from)
 {
     const char *why;
@@ -110,6 +117,8 @@ static void serve(struct transport *t, int fd, const struct sockaddr_storage *fr
     sock_address(from, address);
     conn->from.ip = conn->from.client = sock_host(address);
     conn->from.proxied = is_proxy(t, address);
+    conn->from.may_be_plain =
+        conn->from.proxied || t->proxies.plain_for_all || is_loopback(address);
     int status = judge(conn, &why);
     if (status != 0 && t->door.refusals == REFUSALS_MAX) {
         conn_destroy(conn);

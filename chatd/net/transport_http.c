@@ -347,6 +347,12 @@ static void send_to_tls(struct conn *conn, const struct http_head *head)
     http_refuse(conn, host.len > 0 ? 308 : 400, "this port requires https");
 }
 
+/* A cloud load balancer may check health from other addresses than it forwards requests from. */
+static bool is_probe(const struct http_head *head)
+{
+    return strcmp(head->path, "/readyz") == 0 || strcmp(head->path, "/healthz") == 0;
+}
+
 static void head_received(struct conn *conn)
 {
     struct http_head head;
@@ -372,6 +378,10 @@ static void head_received(struct conn *conn)
         http_refuse(conn, status, why);
     else if (conn->t->https != NULL && conn->link->tls == NULL)
         send_to_tls(conn, &head);
+    else if (conn->link->tls == NULL && !conn->from.may_be_plain && !is_probe(&head))
+        http_refuse(conn, 403,
+                    "plain HTTP is served only on loopback and to the addresses in `proxy`: set "
+                    "`tls-cert`");
     else if (websocket)
         become_websocket(conn, &head);
     else if (head.method != HTTP_PATCH && body_pending(conn->http))

@@ -84,14 +84,15 @@ struct ws_io {
 
 /* transport_accept.c: who connected. */
 struct conn_from {
-    uint64_t ip;     /* Its host or network: sock_host. */
-    uint64_t client; /* The same of whom a proxy asks for; else of itself. */
-    bool proxied;    /* It is a trusted proxy. */
-    bool tls;        /* Its request came over TLS, to us or to that proxy. */
-    bool secure;     /* The same, or the origins allow the host of its request only with https. */
-    bool counted;    /* In its address's count of handshakes. */
-    bool admitted;   /* It counts toward conns_max. */
-    bool refused;    /* Beyond a limit: in t->door.refusals. */
+    uint64_t ip;       /* Its host or network: sock_host. */
+    uint64_t client;   /* The same of whom a proxy asks for; else of itself. */
+    bool proxied;      /* It is a trusted proxy. */
+    bool may_be_plain; /* It needs no TLS. */
+    bool tls;          /* Its request came over TLS, to us or to that proxy. */
+    bool secure;       /* The same, or the origins allow the host of its request only with https. */
+    bool counted;      /* In its address's count of handshakes. */
+    bool admitted;     /* It counts toward conns_max. */
+    bool refused;      /* Beyond a limit: in t->door.refusals. */
 };
 
 /* Its place in t->conns.dirty. */
@@ -243,6 +244,7 @@ struct transport {
     struct {
         struct network all[TRANSPORT_PROXIES_MAX];
         size_t count;
+        bool plain_for_all;
     } proxies;
     const struct webroot *files; /* Borrowed. */
     struct https *https;         /* Borrowed; NULL: clients speak HTTP. */

@@ -192,6 +192,7 @@ int excerpt_write_names(struct task *task, struct news *news, enum org_notices s
     int err = db_get(task, news_chat(news), slice_str(CHAT_TITLE), &title);
     if (err == 0) err = db_get(task, sender, slice_str(USER_NAME), &name);
     if (err == 0) err = db_get(task, sender, slice_str(USER_GUEST), &guest);
+    news->epoch = client_epoch(task->client);
     if (err == 0)
         news_write(news, shown, excerpt_sender(task, news, name.value, guest.version != 0),
                    title.value);

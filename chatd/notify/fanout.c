@@ -350,6 +350,7 @@ static void write_notifications(struct task *task, const struct mailing *mailing
         bool guest = errs[i] == ERR_REJECTED;
         if (guest) (void)!db_get(task, names[i].stream, slice_str(USER_NAME), &name);
         news->direct = members->ask.direct;
+        news->epoch = client_epoch(task->client);
         news_write(news, members->all->worker->org.notices,
                    excerpt_sender(task, news, name.value, guest), members->title);
     }

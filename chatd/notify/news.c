@@ -141,6 +141,7 @@ struct news *news_call_outcome(const struct news *ring, enum news_call outcome)
                           .call = outcome,
                           .seq = ring->seq,
                           .message = ring->seq,
+                          .epoch = ring->epoch,
                           .time_ms = ring->time_ms};
     memcpy(news->chat, ring->chat, sizeof(news->chat));
     memcpy(news->by, ring->by, sizeof(news->by));
@@ -223,6 +224,7 @@ static void write_notice(struct news *news, enum org_notices shown)
     out_key_uint(out, "s", news->message);
     if (news_is_late_mention(news)) out_key_uint(out, "told", news->seq);
     if (news->thread != 0) out_key_uint(out, "th", news->thread);
+    if (news->epoch > 1) out_key_uint(out, "epoch", news->epoch);
     out_key_uint(out, "ts", (uint64_t)news->time_ms);
     if (news->name.len > 0) out_key_string(out, "name", buf_bytes(&news->name));
     if (news->title.len > 0) out_key_string(out, "title", buf_bytes(&news->title));

@@ -310,6 +310,7 @@ void rings_record(struct rings *all, struct slice chat, const struct record_view
     if (ring != NULL && ring->news->seq >= record->seq) return;
     struct news *news = news_call(chat, record);
     if (news == NULL) return;
+    news->epoch = client_epoch(all->worker->client);
     if (ring != NULL) {
         /* Two people who call each other at the same time are connected. */
         bool crossed = one_to_one && !slice_equal(news_sender(news), news_sender(ring->news));

@@ -3,7 +3,10 @@
  * A vote is an ordinary reaction, so voting needs no operation of its own. The rule of one vote per
  * person applies when they are counted (chatd/chat/reactions.h). Tests: actions_test. */
 #include "chatd/db/changes.h"
+#include "chatd/db/cluster.h"
 #include "chatd/messages/reaction_reads.h"
+#include "chatd/proto/json.h"
+#include "chatd/proto/poll.h"
 
 static int read_chat(void *rpc, struct store_query *query)
 {
@@ -32,6 +35,22 @@ static int check_message(struct rpc *rpc, seq_t seq)
     return rpc_fail(rpc, FAULT_ENCRYPTED, "polls do not work in an encrypted chat");
 }
 
+/* Set *count to the number of options in the event's text, if that is a poll. */
+static int count_options(struct rpc *rpc, seq_t seq, unsigned *count)
+{
+    struct store_query query = query_records(slice_str(""), seq, 1);
+    struct record_view event;
+    query.limit_bytes = PAYLOAD_BYTES_MAX;
+    int err = read_chat(rpc, &query);
+    struct slice rows = buf_bytes(&query.rows);
+    if (err != 0 || !next_record(&rows, &event)) return err;
+    struct slice body = event_body(&event);
+    json_t *parsed = db_json(rpc->task, json_loadb(body.data, body.len, JSON_ALLOW_NUL, NULL));
+    unsigned found = poll_options_count(json_member_slice(parsed, "text"));
+    if (found > 0) *count = found;
+    return 0;
+}
+
 static int op_poll_get(struct rpc *rpc)
 {
     struct slice chat = arg_text(rpc->args, "c");
@@ -44,13 +63,17 @@ static int op_poll_get(struct rpc *rpc)
     if (err == 0) err = read_chat(rpc, &query);
     if (err == 0) err = rpc_await_room(rpc, query.head.version, &reader.room);
     if (err != 0) return err;
+    unsigned options = (unsigned)arg_number(rpc->args, "options");
+    seq_t edit = latest_change(&query, EVENT_EDIT);
+    if (!arg_given(rpc->args, "options"))
+        err = count_options(rpc, edit != 0 ? edit : seq, &options);
+    if (err != 0) return err;
     struct message_reactions votes = {.message = seq, .last = latest_change(&query, EVENT_REACT)};
     err = reactions_read(&reader, (struct message_reactions *[]){&votes}, 1, 1);
     if (err != 0) return err;
     if (!reactions_complete(&votes)) return ERR_BUSY;
     out_key(rpc->reply, "votes");
-    reactions_write_votes(votes.list, query.head.last, (unsigned)arg_number(rpc->args, "options"),
-                          rpc->reply);
+    reactions_write_votes(votes.list, query.head.last, options, rpc->reply);
     out_key_uint(rpc->reply, "head", query.head.last);
     return 0;
 }
@@ -64,7 +87,8 @@ const struct op_row POLL_OPS[] = {
      .does = "Lists the votes in a [poll](PROTOCOL.md#polls).",
      .fields = FIELDS(REQUIRED("c", CHAT, "the chat"), REQUIRED("s", SEQ, "the poll", .min = 1),
                       OPTIONAL("options", INT,
-                               "how many options it has; higher keycaps are not votes. Default 10",
+                               "higher keycaps than this are not votes. By default, it is the "
+                               "number of options in the text",
                                .min = 1, .max = 10, .absent = 10),
                       PREVIEW_FIELD),
      .answers = FIELDS(

@@ -75,6 +75,7 @@ static const struct line {
     {"check.repair", NULL, "checked and repaired the derived data"},
     {"hold.lift", NULL, "lifted the legal hold on {on}"},
     {"chat.restore", NULL, "restored {on} {how}"},
+    {"restore.confirm", NULL, "confirmed that {on} was reset after a restore"},
     {"stream.reset", NULL, "changed the consumer {how} of {on}"},
     {"stream.read", NULL, "read {on}"},
     {"stream.append", NULL, "appended to {on}"},

@@ -42,14 +42,13 @@ import time
 import uuid
 import warnings
 import weakref
-from abc import ABC, abstractmethod
 from collections import OrderedDict
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import ExitStack, closing, suppress
 from typing import Any, BinaryIO, NamedTuple, TypeVar, cast
 from urllib.parse import quote, urlsplit
 
-__all__ = ["Action", "Appended", "Closed", "Message", "Parley", "Record", "Refused", "Streams"]
+__all__ = ["Action", "Appended", "Closed", "Gap", "Message", "Parley", "Record", "Refused", "Streams"]
 
 ANSWER_S = 15  # A front-end answers within 10 s.
 ATTEMPT_S = 10  # After this long, the server no longer lets an attempt take effect.
@@ -68,7 +67,12 @@ REMEMBERED_MAX = 100_000  # Recipients that were looked up, producers, and the e
 ROTATION_S = 60  # How long a token function may take to return a namespace's new token.
 SAVE_EVERY_S = 1  # How often a consumer commits, and renews its lease.
 SAVE_TIMEOUT_S = 10  # For a commit in the background or on a stop.
-STUCK_S = 300  # An instance that spends this long on one record loses its streams.
+STUCK_S = 300  # An instance that spends this long on one record stops renewing its lease.
+SHARED_LEASE_S = 3
+EXCLUSIVE_LEASE_S = 30  # Nobody waits for it, and an idle instance renews it rarely.
+MARK_EVERY_S = 1  # How often a chat is marked as read while more of its events wait.
+FIRST_EPOCH = 1  # No position is older.
+SEQ_FIELDS = ("re", "th", "s", "from", "to", "around", "read", "recv", "if_head")
 # The server keeps no record of these refusals of send and stream.append, and their causes can end.
 PASSING_REFUSALS = ("DENIED", "NOCHAT", "MUTED", "QUOTA", "HEAD")
 
@@ -220,6 +224,8 @@ class _Link:
         self._reached = False  # A front-end has responded, so the URL is right.
         self._supported_urls: set[str] = set()  # The front-ends that are known to run version 0.6 or later.
         self._clock_s = 0.0  # The cluster time minus time.monotonic().
+        self._answer_epoch = 0  # The cluster's epoch at the latest response.
+        self._epochs = _Epochs(lambda: self._answer_epoch)
         self._restored = False  # A request has failed because of a restore since the last hello.
         self._unauthorized: Refused | None = None  # Set while the token is refused.
 
@@ -359,6 +365,8 @@ class _Link:
             try:
                 return self._post(connection, op, fields, wait_s, identity)
             except Refused as refused:
+                if _is_restore(refused):
+                    self._epochs.reported(str(fields.get("stream") or fields.get("c")))
                 if refused.t != "UNKNOWN":
                     open_until = earlier_until
                 # A refusal that has used up a number also stops the earlier attempts.
@@ -411,6 +419,7 @@ class _Link:
             raise _NotHttp("the response is not HTTP, so this is not a front-end's port") from None
         if response.headers.get("Parley-Time", "").isdecimal():
             self._clock_s = int(response.headers["Parley-Time"]) / 1000 - time.monotonic()
+            self._answer_epoch = int(response.headers.get("Parley-Epoch", 0))
         return response
 
 
@@ -430,7 +439,7 @@ class Parley(_Link):
         """
         super().__init__(url, token, patience)
         self._on_action = on_action
-        self._recipients: set[str] = set()
+        self._recipients: dict[str, str] = {}  # Direct chats, by the other user's id.
         self._back_s = 0.5  # Until a hello tells.
         self._me: str | None = None
         self._heads: dict[str, int] = {}  # By chat: its last event, where that is beyond the last one handled.
@@ -457,8 +466,8 @@ class Parley(_Link):
     def send(self, to: str, what: str | _Json, key: str | None = None, **more: Any) -> _Json:
         """Send a message exactly once, and return when a majority of nodes have it on disk.
 
-        to: a chat id (c/... or d/.../...) or a user id. A public channel's name is refused, and
-            any other unknown id causes a warning.
+        to: a chat id (c/... or d/.../...), or a user's id or username. An unknown user is refused,
+            unless the token is signed: its application may have users who have not connected yet.
         what: the text, or a complete message body.
         key: an idempotency key. Sending the same key to the same chat again does not create a second message.
         """
@@ -483,17 +492,7 @@ class Parley(_Link):
         while its message is in cold history that is unavailable: it raises Refused with `t` set to "COLD".
         """
         retry_cold = op != "send" or fields.get("k", "msg") == "msg"
-        if op == "send" and "if_epoch" not in fields:
-            has_seq = any(map(fields.get, ("re", "th", "fwd")))
-            # Outside events(), the epoch of a seq is unknown.
-            if_epoch = self._if_epoch if has_seq or not self._epoch else {"if_epoch": self._epoch}
-            try:
-                return self._request(op, {**fields, **if_epoch}, retry_cold)
-            except Refused as refused:
-                if not _is_restore(refused) or has_seq:
-                    raise
-            self._save_restored_position(fields["c"])
-        return self._request(op, fields, retry_cold)
+        return self._request(op, {**self._epoch_of(str(fields.get("c")), fields), **fields}, retry_cold)
 
     def upload(self, to: str, file: bytes | str | os.PathLike[str] | BinaryIO, name: str = "",
                mime: str = "") -> _Json:
@@ -584,23 +583,22 @@ class Parley(_Link):
     # ---- Recipients and files --------------------------------------------------------------
 
     def _chat_of(self, to: str) -> str:
-        if "/" in to:
-            return to
-        chat = "d/" + "/".join(sorted([to, self.me]))
-        if to != self.me and to not in self._recipients:
-            profile = self.request("user.get", user=to)
-            if profile.get("ver") == 0 and "name" not in profile:
-                for channel in self.request("chat.find", q=to, limit=100).get("groups", []):
-                    if channel["title"].lower() == to.lower():
-                        why = f'"{to}" is the name of a channel, not the id of a user: pass "{channel["c"]}"'
-                        raise Refused({"code": 422, "t": "FIELD", "msg": why})
-                # This is no error, because an application's user needs no profile to get messages.
-                warnings.warn(f'no known user has the id "{to}". For a channel, pass its id (c/...). '
-                              f'If the user exists, pass "{chat}" to avoid this warning.', stacklevel=3)
-            if len(self._recipients) >= REMEMBERED_MAX:
-                self._recipients.clear()
-            self._recipients.add(to)
-        return chat
+        if "/" in to or to in self._recipients:
+            return self._recipients.get(to, to)
+        found = self.request("chat.direct", to=to)
+        if len(self._recipients) >= REMEMBERED_MAX:
+            self._recipients.clear()
+        if found["user"] == to:  # A username can pass to another user.
+            self._recipients[to] = found["c"]
+        return cast(str, found["c"])
+
+    def _epoch_of(self, chat: str, fields: _Json) -> _Json:
+        """Return the epoch in which the program got a request's seqs, if it got them from this instance."""
+        seqs = [fields.get(name) for name in SEQ_FIELDS]
+        if isinstance(fields.get("fwd"), dict):
+            chat, seqs = str(fields["fwd"].get("c")), [fields["fwd"].get("s")]
+        epoch = self._epochs.of(chat, [seq for seq in seqs if isinstance(seq, int) and seq > 0])
+        return {"if_epoch": epoch} if epoch else {}
 
     def _transfer(self, method: str, target: str, headers: dict[str, str],
                   body: bytes | None = None) -> http.client.HTTPResponse:
@@ -680,15 +678,6 @@ class Parley(_Link):
     def _keep(self, name: str, value: object) -> None:
         self._store.execute("INSERT OR REPLACE INTO kept VALUES (?, ?)", (name, value))
 
-    def _save_restored_position(self, chat: str) -> None:
-        """Sending marks a chat as read, so save where its unread messages begin for the next hello."""
-        try:
-            if self._kept(f"restored {chat}") is None:
-                self._keep(f"restored {chat}", self.request("chat.get", c=chat)["read"])
-        except Refused as refused:
-            if refused.code != 404:
-                raise
-
     def _resume_one(self) -> bool:
         """Chats try cold history one at a time, or their timeouts would leave no time for the other chats."""
         if not self._aside or time.monotonic() < self._cold_after:
@@ -710,18 +699,22 @@ class Parley(_Link):
                 raise
             self._forget(chat)
             return
+        marked_at, unmarked = time.monotonic(), False
         for event in page["ev"]:
             self._if_epoch = if_epoch  # Closing an earlier events() clears it.
             self._check_open()
+            self._epochs.note(chat, event["s"], if_epoch["if_epoch"], (event["s"], event.get("th", 0)))
             yield event
             if self._unauthorized:  # The script may have caught it, but could not handle the event.
                 raise self._unauthorized
             self._keep(chat, event["s"])
             if self._restored:
                 return
+            unmarked |= event["u"] != self.me
+            if unmarked and (event is page["ev"][-1] or time.monotonic() - marked_at >= MARK_EVERY_S):
+                self._request_unless_cold("mark", c=chat, read=event["s"])
+                marked_at, unmarked = time.monotonic(), False
         self._keep(chat, max(self._kept(chat), page["next"] - 1))
-        if page["ev"] and page["ev"][-1]["u"] != self.me:
-            self._request_unless_cold("mark", c=chat, read=self._kept(chat))
 
     def _hear(self, push: _Json) -> None:
         if "ok" in push:
@@ -755,13 +748,11 @@ class Parley(_Link):
         self._know(url.replace("ws", "http", 1)[: -len("/ws")] for url in hello["alt"])
         if self._kept("epoch", hello["epoch"]) != hello["epoch"]:
             # The cluster was restored: numbers of events may be those of others now.
-            self._store.execute("DELETE FROM kept WHERE name NOT LIKE 'restored %'")
+            self._store.execute("DELETE FROM kept")
             self._heads.clear()
             self._aside.clear()
         self._epoch = hello["epoch"]
         self._keep("epoch", self._epoch)
-        self._store.execute("UPDATE OR REPLACE kept SET name = replace(name, 'restored ', '') "
-                            "WHERE name LIKE 'restored %'")
         self._restored = False
         self._keep("urls", json.dumps(self._urls))
 
@@ -840,6 +831,14 @@ class Appended(NamedTuple):
     duplicate: bool
 
 
+class Gap(NamedTuple):
+    """The records of `stream` before `first` were lost unread: with the whole stream if `deleted`, else by a trim."""
+
+    stream: str
+    first: int
+    deleted: bool
+
+
 def _encode_record(value: object) -> str:
     if not isinstance(value, (bytes, bytearray, memoryview, str)):
         value = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
@@ -857,31 +856,48 @@ def _prefix_part(cursor: str | None) -> str | None:
     return cursor and re.sub(r"^\d+@\d+:", "", cursor)
 
 
-def _saved_position(info: _Json, consumer: str) -> int:
-    return next((one["seq"] for one in info["consumers"] if one["name"] == consumer), 0)
+def _saved_position(info: _Json, consumer: str) -> int | None:
+    return next((one["seq"] for one in info["consumers"] if one["name"] == consumer), None)
+
+
+class _Known(NamedTuple):
+    """The positions that a program got in an epoch, and whether it may rely on records that it read."""
+
+    epoch: int = 0
+    highest: int = 0
+    read: bool = False
+    in_hand: tuple[int, ...] = ()  # Those in the record or event that it read last.
 
 
 class _Epochs:
-    """Remembers in which epoch the program got each stream's positions, so that plain numbers carry one too."""
+    """Remembers in which epoch the program got the positions of each stream or chat, for plain numbers."""
 
-    def __init__(self) -> None:
-        # By stream: the epoch, the highest position, and whether the program may rely on records that it read.
-        self._streams: OrderedDict[str, tuple[int, int, bool]] = OrderedDict()
+    def __init__(self, current_epoch: Callable[[], int]) -> None:
+        self._current_epoch = current_epoch
+        self._streams: OrderedDict[str, _Known] = OrderedDict()
 
-    def note(self, stream: str, position: int, epoch: int, read: bool = False) -> None:
+    def note(self, stream: str, position: int, epoch: int, in_hand: tuple[int, ...] = ()) -> None:
         """After a restore, an append or info() does not vouch for records that were read before it."""
-        known, highest, was_read = self._streams.get(stream, (0, 0, False))
-        if epoch == known:
-            self._streams[stream] = known, max(highest, position), read or was_read
-        elif read or not was_read:
-            self._streams[stream] = epoch, position, read
+        known, read = self._streams.get(stream), bool(in_hand)
+        if known and epoch == known.epoch:
+            self._streams[stream] = _Known(epoch, max(known.highest, position), read or known.read,
+                                           in_hand or known.in_hand)
+        elif read or not (known and known.read):
+            self._streams[stream] = _Known(epoch, position, read, in_hand)
             if len(self._streams) > REMEMBERED_MAX:
                 self._streams.popitem(last=False)
 
     def reported(self, stream: str) -> None:
         """The program has been told of the restore, so the next position that it gets replaces the old ones."""
         if stream in self._streams:
-            self._streams[stream] = *self._streams[stream][:2], False
+            self._streams[stream] = self._streams[stream]._replace(read=False)
+
+    def of(self, stream: str, positions: Sequence[int]) -> int:
+        """Return the epoch of positions that this instance has given to the program, or 0. After a restore, a number
+        from the program's database may equal a new one, so only the record in hand gets the new epoch."""
+        epoch, highest, _, in_hand = self._streams.get(stream, _Known())
+        is_reused = epoch != FIRST_EPOCH and epoch == self._current_epoch()
+        return epoch if positions and all(one in in_hand if is_reused else one <= highest for one in positions) else 0
 
     def fields(self, stream: str, name: str, value: int | str | None) -> _Json:
         """Return the request fields for a position or a cursor."""
@@ -891,83 +907,200 @@ class _Epochs:
             if not cursor or cursor[3] not in (None, stream):
                 raise TypeError(f"{value!r} is neither an integer nor a cursor of the stream {stream!r}")
             return {name: int(cursor[1]) + after, "epoch": int(cursor[2])}
-        epoch, highest, _ = self._streams.get(stream, (0, 0, False))
-        return {name: value, "epoch": epoch} if value and 0 < value - after <= highest else {name: value}
+        # As a start or a trim, the program may pass either a record that it got, or the next one.
+        epoch = value and value > after and (self.of(stream, [value - after]) or self.of(stream, [value]))
+        return {name: value, "epoch": epoch} if epoch else {name: value}
 
 
-class _Consumer(ABC):
-    """Delivers records, and commits the handled ones: after each page, every second, and when the loop ends.
+class _Consumer:
+    """One instance of a consumer. It holds a lease on its streams, and commits the handled records: after each page,
+    every second, and when the loop ends.
 
     A generator cannot tell `break` from an exception. So a record counts as handled only once the program requests
     the next one, or calls done()."""
 
-    def __init__(self, streams: Streams, **target: Any) -> None:
-        self.streams, self.target = streams, target
-        self.lock = threading.RLock()  # Held during each request that commits.
+    def __init__(self, streams: Streams, target: _Json, lease_s: float | None, on_gap: Callable[[Gap], object] | None,
+                 exclusive_from: _Json | None = None, **page_fields: Any) -> None:
+        """exclusive_from: it is the only instance, so it takes the stream from any other. A new consumer starts at
+        these fields."""
+        self._exclusive_from = exclusive_from
+        self._lease_s = lease_s or (SHARED_LEASE_S if exclusive_from is None else EXCLUSIVE_LEASE_S)
+        self.streams = streams
+        self.target = dict(target, instance=uuid.uuid4().hex, lease_ms=round(self._lease_s * 1000))
         self.current: Record | None = None  # The program is working on it.
-        self.handled: Record | None = None
-        self.fenced = False  # A commit was refused, so the consumer must resume at its stored position.
-        self._restored: Refused | None = None
+        self._on_gap, self._page_fields = on_gap, page_fields
+        self._lock = threading.RLock()  # Held during each request that commits.
+        self._page: _Json = {}
+        self._handled: Record | None = None  # In the current page.
+        self._latest: Record | None = None  # In any page.
+        self._fenced = True  # It has no lease, so it must resume at the stored position.
+        self._reported: str | None = None  # The last position that save() has sent.
+        self._rebalance = False  # The server wants to move streams, which it does only between pages.
+        self._cut_short = False
+        self._renew_until = 0.0
+        self._expires = 0.0
         self._spare: Streams | None = None  # The program's connection may be in use or closed.
         self._stopped = False
         self._pid = os.getpid()
 
-    @abstractmethod
-    def pages(self) -> Iterator[_Json]:
-        """Yield pages, and commit each before fetching the next."""
-
-    @abstractmethod
-    def save(self, link: Streams, leave: bool = False) -> None:
-        """Commit the last handled record."""
-
-    def may_continue(self) -> bool:
-        """Whether the page's next record may be delivered."""
-        return not self.fenced
-
-    def last_handled(self) -> Record | None:
-        current = self.current
-        return current if current and current._done else self.handled
-
-    def records(self) -> Iterator[Record]:
+    def run(self, whole: bool = False) -> Iterator[Any]:
+        """Yield records, or with `whole` a list for each page."""
         self._pid = os.getpid()
         threading.Thread(target=self._save_regularly, name="parley consumer", daemon=True).start()
         self.streams._consumers.add(self)
         atexit.register(self._stop)  # After `break`, a variable may keep this generator alive.
         try:
-            for page in self.pages():
-                for record in self.streams._records([page], self.target.get("stream")):
-                    if self._restored:
-                        raise self._restored
-                    if not self.may_continue():
+            for page in self._pages():
+                records = self.streams._records([page], self.target.get("stream"))
+                items: Iterable[Any] = [list(records)] if whole and page["records"] else records
+                for item in items:
+                    if not self._may_continue():
                         break
-                    self.current = record
-                    yield record
-                    self.handled, self.current = record, None
+                    self.current = item[-1] if whole else item
+                    yield item
+                    self._latest = self._handled = self.current
+                    self.current = None
         except Closed:
             return
         finally:
             self._stop()
 
+    def save(self, link: Streams, leave: bool = False) -> None:
+        """Commit the last handled record. Without the lease, that still counts, and gets "LEASE" again."""
+        with self._lock:
+            if not self._page.get("lease"):
+                return
+            progress = self._progress()
+            renews = leave or link is self.streams or time.monotonic() < self._renew_until
+            if progress["position"] != self._reported if self._fenced else renews:
+                self._call(link, "stream.renew", leave=leave, **progress)
+                self._reported = progress["position"]
+
+    def commit(self, record: Record) -> None:
+        """Unlike a plain commit, this cannot overwrite a reset."""
+        record.done()
+        self.save(self.streams)
+        self._check_history(record)
+
     def flush(self, last: bool = False, leave: bool = False) -> None:
         """Commit on the spare connection. A failure only repeats records, so it is not raised."""
         if self._pid != os.getpid():
             return
-        with self.lock:
+        with self._lock:
             try:
                 self._spare = self._spare or self.streams._clone()
                 self.save(self._spare, leave)
             except Exception as error:
-                if isinstance(error, Refused) and _is_restore(error):
-                    self._restored = error
-                elif last:
-                    warnings.warn(f'consumer "{self.target["consumer"]}" may repeat records: {error}')
+                if last:
+                    self._warn(f"may repeat records: {error}")
             if last and self._spare:
                 self._spare._disconnect()
+
+    def _pages(self) -> Iterator[_Json]:
+        joining = self._joining_fields()
+        while True:
+            try:
+                page = self._consume(joining)
+            except Refused as refused:
+                if refused.t != "TRIM":
+                    raise
+                self._pass(refused)
+                joining = {}
+                continue
+            if not page:
+                self.streams._sleep(PAUSE_FIRST_S)
+                continue
+            if page["lease"]:
+                joining = {}
+            yield page
+
+    def _joining_fields(self) -> _Json:
+        start = self._exclusive_from
+        if start is None:
+            return {}
+        if start["from"]:
+            info = self.streams.request("stream.info", stream=self.target["stream"])
+            if _saved_position(info, self.target["consumer"]) is None:
+                return {"take_over": True, **start}
+        return {"take_over": True}
+
+    def _consume(self, joining: _Json) -> _Json | None:
+        """Commit, and get the next page."""
+        with self._lock:
+            self._renew_until = 0
+            if self._fenced:
+                self.save(self.streams)
+            self._check_history(self._latest)
+            fields = {} if self._fenced else self._progress()
+            if fields and not self._cut_short:
+                fields["position"] = self._page.get("position")
+            page = self._call(self.streams, "stream.consume", **joining, **fields, **self._page_fields)
+            if page:
+                self._begin(page)
+            return page
+
+    def _begin(self, page: _Json) -> None:
+        self._page, self._handled, self._fenced, self._cut_short = page, None, False, False
+
+    def _check_history(self, record: Record | None) -> None:
+        """Raise "GONE" if a restore has lost a record that the program has handled."""
+        try:
+            if record and self._fenced and self._exclusive_from is not None:
+                self.streams.request("stream.read", stream=record.stream, epoch=record.epoch, limit=1,
+                                     **{"from": record.position + 1})
+        except Refused as refused:
+            if refused.t != "TRIM":
+                raise
+
+    def _pass(self, refused: Refused) -> None:
+        """Report a gap, so that the next request can commit it."""
+        gap = Gap(refused.err["stream"], refused.err["first"], refused.err.get("deleted", False))
+        with self._lock:
+            self._begin({"lease": refused.err["lease"]})
+        if self._on_gap:
+            self._on_gap(gap)
+        elif gap.deleted and "prefix" in self.target:  # It must not stop the consumer of all the other streams.
+            self._warn(f"skipped {gap.stream}, which was deleted with unread records")
+        else:
+            raise refused
+        self._page["position"] = refused.err["position"]
+
+    def _may_continue(self) -> bool:
+        """Whether the page's next record may be delivered."""
+        if self._handled and self._rebalance:
+            self._cut_short = True
+            return False
+        self._renew_until = time.monotonic() + STUCK_S
+        while not self._fenced and time.monotonic() >= self._expires:
+            with self._lock:
+                self._call(self.streams, "stream.renew", **self._progress())
+        return not self._fenced
+
+    def _progress(self) -> _Json:
+        current = self.current
+        record = current if current and current._done else self._handled
+        return {"lease": self._page["lease"], "position": record and _feed_position(self._page["partial"], record)}
+
+    def _call(self, link: Streams, op: str, **fields: Any) -> _Json | None:
+        """Return None if the lease is lost."""
+        sent, fields = time.monotonic(), {**self.target, **fields}
+        try:
+            reply = link._poll(op, fields, FOLLOW_S) if op == "stream.consume" else link._request(op, fields)
+        except Refused as refused:
+            if refused.t != "LEASE":
+                raise
+            if not self._fenced:
+                self._warn("lost its lease, and continues from its stored position")
+            self._fenced = True
+            return None
+        self._rebalance = reply.get("rebalance", False)
+        self._expires = sent + self._lease_s
+        return reply
 
     def _save_regularly(self) -> None:
         while True:
             time.sleep(SAVE_EVERY_S)
-            with self.lock:
+            with self._lock:
                 if self._stopped or self.streams._closed:
                     return
                 self.flush()
@@ -979,110 +1112,8 @@ class _Consumer(ABC):
             atexit.unregister(self._stop)
             self.flush(last=True, leave=True)
 
-
-class _SoleConsumer(_Consumer):
-    """A consumer of one stream, without a lease."""
-
-    def __init__(self, streams: Streams, start: _Json, **target: Any) -> None:
-        super().__init__(streams, **target)
-        self._start = start
-        self._saved = 0  # The stored position, as last seen. Only a reset or a restore lowers it.
-        self._committed: Record | None = None
-
-    def pages(self) -> Iterator[_Json]:
-        stream, name = self.target["stream"], self.target["consumer"]
-        while True:
-            with self.lock:
-                info = self.streams.request("stream.info", stream=stream)
-                self._saved, self.handled, self.fenced = _saved_position(info, name), None, False
-            start = {"from": self._saved + 1, "epoch": info["epoch"]} if self._saved else self._start
-            self._start = {}
-            for page in self.streams._follow_pages(stream, start):
-                yield page
-                if page["records"]:
-                    self.save(self.streams)
-                else:  # In another epoch, a lower position is no reset. The next page checks it.
-                    info = self.streams.request("stream.info", stream=stream)
-                    if info["epoch"] == page["epoch"] and self._saved > _saved_position(info, name):
-                        break
-                if self.fenced:
-                    break
-
-    def save(self, link: Streams, leave: bool = False) -> None:
-        with self.lock:
-            record = self.last_handled()
-            if self.fenced or not record or record is self._committed:
-                return
-            fields = dict(self.target, seq=record.position, epoch=record.epoch, previous=self._saved)
-            try:
-                self._saved, self._committed = link._call("stream.commit", fields)["seq"], record
-            except Refused as refused:
-                if refused.t != "VER":
-                    raise
-                self.fenced = True
-
-
-class _SharedConsumer(_Consumer):
-    """One instance of a consumer whose streams are leased."""
-
-    def __init__(self, streams: Streams, skip_trimmed: bool, **target: Any) -> None:
-        super().__init__(streams, instance=uuid.uuid4().hex, **target)
-        self._skip_trimmed = skip_trimmed
-        self._page: _Json = {}
-        self._rebalance = False  # The server wants to move streams, which it does only between pages.
-        self._cut_short = False
-        self._renew_until = 0.0
-        self._expires = 0.0
-        self.fenced = True  # It has no lease yet.
-
-    def pages(self) -> Iterator[_Json]:
-        while True:
-            with self.lock:
-                self._renew_until = 0
-                fields = {} if self.fenced else self._progress()
-                if fields and not self._cut_short:
-                    fields["position"] = self._page["position"]
-                page = self._call(self.streams, "stream.consume", 1, skip_trimmed=self._skip_trimmed, **fields)
-                if page:
-                    self._page, self.handled, self.fenced, self._cut_short = page, None, False, False
-            if page:
-                yield page
-            else:
-                self.streams._sleep(PAUSE_FIRST_S)
-
-    def may_continue(self) -> bool:
-        if self.handled and self._rebalance:
-            self._cut_short = True
-            return False
-        self._renew_until = time.monotonic() + STUCK_S
-        while not self.fenced and time.monotonic() >= self._expires:
-            with self.lock:
-                self._call(self.streams, "stream.renew", 0, **self._progress())
-        return not self.fenced
-
-    def save(self, link: Streams, leave: bool = False) -> None:
-        with self.lock:
-            if not self.fenced and self._page["lease"] and (leave or time.monotonic() < self._renew_until):
-                self._call(link, "stream.renew", 0, leave=leave, **self._progress())
-
-    def _progress(self) -> _Json:
-        record = self.last_handled()
-        return {"lease": self._page["lease"], "position": record and _feed_position(self._page["partial"], record)}
-
-    def _call(self, link: Streams, op: str, wait_s: int, **fields: Any) -> _Json | None:
-        sent, fields = time.monotonic(), {**self.target, **fields}
-        try:
-            reply = link._poll(op, fields, wait_s) if wait_s else link._call(op, fields)
-        except Refused as refused:
-            if refused.t == "TRIM":  # The loop ends, and needs the new lease to leave.
-                self._page, self.handled, self.fenced = {"lease": refused.err.get("lease"), "lease_ms": 0}, None, False
-            if refused.t != "LEASE":
-                raise
-            self.fenced = True
-            return None
-        self._rebalance = reply.get("rebalance", False)
-        self._expires = sent + (reply.get("lease_ms") or self._page["lease_ms"]) / 1000
-        return reply
+    def _warn(self, what: str) -> None:
+        warnings.warn(f'consumer "{self.target["consumer"]}" {what}')
 
 
 class Streams(_Link):
@@ -1101,7 +1132,6 @@ class Streams(_Link):
         a background thread."""
         super().__init__(url, token, patience)
         self._producers: dict[tuple[int, str], tuple[str, int]] = {}  # By process and stream: the id and next number.
-        self._epochs = _Epochs()
         self._consumers: set[_Consumer] = set()
 
     def close(self) -> None:
@@ -1145,20 +1175,25 @@ class Streams(_Link):
             at, end = {"from": page["next"], "epoch": page["epoch"]}, min(end or page["last"], page["last"])
 
     def follow(self, stream: str, start: int | str | None = 0, consumer: str | None = None,
-               shared: bool = False) -> Iterator[Record]:
+               shared: bool = False, lease_s: float | None = None,
+               on_gap: Callable[[Gap], object] | None = None) -> Iterator[Record]:
         """Yield the records from start on, and wait for new ones until close().
 
         consumer: resume after this consumer's saved position, if it has one. A record counts as handled when the next
             one is requested, or after its done(). Handled records are committed every second and when the loop ends.
-        shared: only one of the consumer's instances gets records at a time.
+        shared: one instance of a consumer gets records at a time: the newest, or with shared the oldest.
+        lease_s: how long other instances wait if this one blocks or dies.
+        on_gap: called in order for records that were deleted before the consumer read them. Once it returns, the
+            consumer continues after them.
         """
         at = self._epochs.fields(stream, "from", start)
         if shared and (start or not consumer):
             raise TypeError("shared needs a consumer, and cannot be combined with start")
-        if shared:
-            return _SharedConsumer(self, False, stream=stream, consumer=consumer).records()
         if consumer:
-            return _SoleConsumer(self, at, stream=stream, consumer=consumer).records()
+            target = {"stream": stream, "consumer": consumer}
+            return _Consumer(self, target, lease_s, on_gap, None if shared else at).run()
+        if lease_s or on_gap:
+            raise TypeError("lease_s and on_gap need a consumer")
         return self._until_closed(self._follow_pages(stream, at), stream)
 
     def read_prefix(self, prefix: str = "", start: str | None = None, skip_trimmed: bool = False) -> Iterator[Record]:
@@ -1170,7 +1205,8 @@ class Streams(_Link):
         return self._records(self._feed_pages(prefix, start, skip_trimmed, 0))
 
     def follow_prefix(self, prefix: str = "", start: str | None = None, consumer: str | None = None,
-                      skip_trimmed: bool = False) -> Iterator[Record]:
+                      skip_trimmed: bool = False, lease_s: float | None = None,
+                      on_gap: Callable[[Gap], object] | None = None) -> Iterator[Record]:
         """Like read_prefix(), but wait for new records and streams until close().
 
         consumer: divide the streams among this consumer's instances, and commit as follow() does.
@@ -1178,8 +1214,21 @@ class Streams(_Link):
         if consumer and start:
             raise TypeError("consumer cannot be combined with start; use reset_consumer()")
         if consumer:
-            return _SharedConsumer(self, skip_trimmed, prefix=prefix, consumer=consumer).records()
+            target = {"prefix": prefix, "consumer": consumer}
+            return _Consumer(self, target, lease_s, on_gap, skip_trimmed=skip_trimmed).run()
+        if lease_s or on_gap:
+            raise TypeError("lease_s and on_gap need a consumer")
         return self._until_closed(self._feed_pages(prefix, start, skip_trimmed, FOLLOW_S))
+
+    def batches(self, consumer: str, stream: str | None = None, prefix: str | None = None, size: int = 100,
+                lease_s: float | None = None,
+                on_gap: Callable[[Gap], object] | None = None) -> Iterator[Sequence[Record]]:
+        """Yield a consumer's records of a stream or a prefix, in lists of 1 to size. A batch counts as handled when
+        the next one is requested, or after the done() of its last record. Instances share the work as with shared."""
+        if (stream is None) == (prefix is None):
+            raise TypeError("pass either stream or prefix")
+        target = {"prefix": prefix} if stream is None else {"stream": stream}
+        return _Consumer(self, dict(target, consumer=consumer), lease_s, on_gap, limit=size).run(whole=True)
 
     def commit(self, stream: str, consumer: str, position: int | str, reset: bool = False) -> None:
         """Save the position of the last record that a consumer has processed. It moves backward only with reset."""
@@ -1189,13 +1238,12 @@ class Streams(_Link):
             if reset or not record or (record.stream, running.target["consumer"]) != (stream, consumer):
                 continue
             if position in (record.position, record.cursor):
-                record.done()
-                return running.save(self)  # Unlike a plain commit, this cannot overwrite a reset.
+                return running.commit(record)
         self.request("stream.commit", **target, reset=reset, **self._epochs.fields(stream, "seq", position))
 
     def position(self, stream: str, consumer: str) -> int:
         """Return a consumer's saved position, or 0."""
-        return _saved_position(self.info(stream), consumer)
+        return _saved_position(self.info(stream), consumer) or 0
 
     def consumers(self) -> Sequence[_Json]:
         """Return the `name`, `prefix`, `instances`, `lag` and `lag_ms` of each consumer of a prefix."""
@@ -1244,7 +1292,7 @@ class Streams(_Link):
         stream.append, whose retries need a key or a number."""
         if op == "stream.append" and fields.get("key") is None and fields.get("producer") is None:
             raise TypeError("a retry could append twice; use append(), or pass a key")
-        return self._call(op, fields)
+        return self._request(op, fields)
 
     def _clone(self) -> Streams:
         clone = Streams(tuple(self._urls), self._token, min(self._patience or SAVE_TIMEOUT_S, SAVE_TIMEOUT_S))
@@ -1252,19 +1300,11 @@ class Streams(_Link):
         clone._supported_urls, clone._clock_s = self._supported_urls, self._clock_s
         return clone
 
-    def _call(self, op: str, fields: _Json, wait_s: float = 0) -> _Json:
-        try:
-            return self._request(op, fields, wait_s=wait_s)
-        except Refused as refused:
-            if _is_restore(refused):
-                self._epochs.reported(fields.get("stream", ""))
-            raise
-
     def _poll(self, op: str, fields: _Json, wait_s: int) -> _Json:
         began = time.monotonic()
-        page = self._call(op, {**fields, "limit": RECORDS_PAGE, "wait_ms": wait_s * 1000}, wait_s)
+        page = self._request(op, {"limit": RECORDS_PAGE, **fields, "wait_ms": wait_s * 1000}, wait_s=wait_s)
         if wait_s and not page["records"] and not page.get("more"):
-            self._sleep(began + PAUSE_FIRST_S - time.monotonic())  # A front-end that is stopping does not wait.
+            self._sleep(began + PAUSE_FIRST_S - time.monotonic())  # A stopping or crowded front-end does not wait.
         return page
 
     def _follow_pages(self, stream: str, at: _Json) -> Iterator[_Json]:
@@ -1300,7 +1340,7 @@ class Streams(_Link):
                 data = one["data"].encode() if "data" in one else base64.b64decode(one["base64"])
                 record = Record(one["seq"], one["ts"], data)
                 record.stream, record.epoch, record._partial = stream or one["stream"], epoch, partial
-                self._epochs.note(record.stream, record.position, epoch, read=True)
+                self._epochs.note(record.stream, record.position, epoch, (record.position,))
                 yield record
 
     def _until_closed(self, pages: Iterable[_Json], stream: str | None = None) -> Iterator[Record]:

@@ -1,5 +1,6 @@
 target_sources(parley_chat PRIVATE
   dispatch.c
+  epoch.c
   guard.c
   ignored.c
   objects.c

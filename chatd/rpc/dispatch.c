@@ -5,6 +5,7 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/proto/scan.h"
+#include "chatd/rpc/epoch.h"
 #include "chatd/rpc/ignored.h"
 #include "chatd/rpc/outcome.h"
 #include "chatd/rpc/rpc_impl.h"
@@ -40,27 +41,6 @@ static void refuse(struct session *session, struct slice line, struct op_id id,
                    const struct fault *fault)
 {
     refuse_with(session, line, id, fault, NULL);
-}
-
-/* Any request may have if_epoch, so that its seqs are not applied to a restored cluster. */
-static bool check_epoch(const struct session *session, const struct op *op, struct fault *fault)
-{
-    static const struct field FIELDS[] = {OPTIONAL("if_epoch", INT, "the `epoch` from `hello`"),
-                                          {0}};
-    struct args args = args_of(op, FIELDS);
-    if (!arg_given(&args, "if_epoch")) return true;
-    uint64_t wanted = (uint64_t)arg_number(&args, "if_epoch");
-    uint64_t epoch = client_epoch(session->worker->client);
-    if (args_failed(&args))
-        *fault = args.fault;
-    else if (epoch == 0) /* It is not known yet. */
-        *fault = fault_from_err(ERR_NO_LEADER);
-    else if (epoch != wanted)
-        fault_set(fault, FAULT_GONE,
-                  "the cluster was restored, so another message may have this number now");
-    else
-        return true;
-    return false;
 }
 
 /* Give a write the default deadline, or check its own. Either error may come from a wrong idea of
@@ -101,6 +81,7 @@ void dispatch_line(struct session *session, struct slice line, op_finder find)
 {
     struct op op;
     struct fault fault = {0};
+    const char *reason = NULL;
     if (op_parse(line, known, &find, &op, &fault) != 0) {
         refuse(session, line, op.id, &fault);
         return;
@@ -126,8 +107,8 @@ void dispatch_line(struct session *session, struct slice line, op_finder find)
         refuse(session, line, op.id, &fault);
     else if (ignored_refuse_write(row, &args))
         refuse(session, line, op.id, &args.fault);
-    else if (!check_epoch(session, &op, &fault))
-        refuse_with(session, line, op.id, &fault, fault.kind == FAULT_GONE ? "restored" : NULL);
+    else if (!epoch_check(session, row, &op, &fault, &reason))
+        refuse_with(session, line, op.id, &fault, reason);
     else if (row->start != NULL && (row->run == NULL || row->is_hot(&op)))
         row->start(session, &op, &args);
     else

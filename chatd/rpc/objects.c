@@ -547,8 +547,12 @@ static const struct op_object OBJECTS[] = {
          MAYBE("n", "int",
                "for `send` and `stream.append`: the last number that is known to be used"),
          MAYBE("first", "seq", "for `TRIM` from a `stream` operation: the oldest retained record"),
+         MAYBE("deleted", "bool",
+               "for `TRIM` from a feed or a consumer: the whole stream was deleted"),
          MAYBE("last", "seq", "for `HEAD` or `GONE` from a `stream` operation: the last record"),
-         MAYBE("reason", "string", "for `GONE`: `restored` if a restore is the cause"),
+         MAYBE("reason", "string",
+               "for `GONE`: `restored` or [`unconfirmed`](PROTOCOL.md#positions-and-restores) if a "
+               "restore is the cause"),
          MAYBE("epoch", "int", "for `GONE` from a `stream` operation: the current epoch"),
          MAYBE("common", "seq", "with `epoch`: the last record that both histories share"),
          MAYBE("seq", "seq", "for `VER` from `stream.commit`: the stored position"),

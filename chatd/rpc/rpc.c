@@ -104,6 +104,11 @@ void rpc_leave_pool(struct rpc *rpc)
     budget_leave(&rpc_impl(rpc)->pool_slot);
 }
 
+void rpc_begin_long_poll(struct rpc *rpc)
+{
+    budget_leave(&rpc_impl(rpc)->stack_slot);
+}
+
 struct internal_call {
     struct internal_request internal;
     struct task *task;

@@ -119,6 +119,8 @@ MUST_CHECK int call_read_chat(struct task *task, struct call *call, struct store
 MUST_CHECK int rpc_await_reader(struct rpc *rpc, bool *waited);
 /* Release the request's slot in its concurrency pool (op->pool) before the request ends. */
 void rpc_leave_pool(struct rpc *rpc);
+/* Stop counting a long poll among the user's running handlers. The caller must limit such polls. */
+void rpc_begin_long_poll(struct rpc *rpc);
 
 /* Write an audit record before performing an action. This is for audited operations that do not set
  * `audit_on`. If the write fails, the handler must not perform the action. `on` is the target user

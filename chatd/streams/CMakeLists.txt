@@ -2,6 +2,7 @@ target_sources(parley_chat PRIVATE
   app_stream.c
   catalog.c
   consumer.c
+  consumer_owner.c
   deletion.c
   follower.c
   history.c

@@ -14,6 +14,7 @@ struct stored_consumer {
     uint64_t version, stream_version; /* The version is 0 for a new consumer. */
     seq_t seq;
     struct app_deleted deleted;
+    struct consumer_owner owner;
     struct db_txn *txn;
 };
 
@@ -24,7 +25,10 @@ static int consumer_load(struct task *task, struct app_stream stream, struct sli
     int err = db_query(task, &query);
     if (err != 0 && err != ERR_NO_STREAM) return err;
     struct slice rows = buf_bytes(&query.rows), key = db_name(task, APP_CONSUMER, name);
-    struct item_view item = find_item(rows, key);
+    struct slice owner_key = db_name(task, APP_OWNER, name);
+    struct item_view item = find_item(rows, key), owner = find_item(rows, owner_key);
+    err = query.more ? db_get(task, query.stream, owner_key, &owner) : 0;
+    if (err != 0) return err;
     *out = (struct stored_consumer){.info = app_info_of(task, &query),
                                     .key = key,
                                     .rows = rows,
@@ -32,6 +36,7 @@ static int consumer_load(struct task *task, struct app_stream stream, struct sli
                                     .stream_version = query.head.version,
                                     .seq = keep_number(item.value),
                                     .deleted = app_deleted_of(&query),
+                                    .owner = consumer_owner_decode(owner_key, owner.value),
                                     .txn = app_txn(task, query.stream)};
     return 0;
 }
@@ -55,17 +60,17 @@ static int consumer_store(const struct stored_consumer *stored, seq_t seq)
 
 struct plain_commit {
     struct app_stream stream;
-    enum app_commit how;
-    seq_t previous;
+    struct app_commit commit;
     struct app_consumer *consumer;
 };
 
 static int try_commit(struct task *task, void *arg)
 {
-    const struct plain_commit *commit = arg;
-    struct app_consumer *consumer = commit->consumer;
+    const struct plain_commit *request = arg;
+    const struct app_commit *commit = &request->commit;
+    struct app_consumer *consumer = request->consumer;
     struct stored_consumer stored;
-    int err = consumer_load(task, commit->stream, consumer->name, &stored);
+    int err = consumer_load(task, request->stream, consumer->name, &stored);
     if (err != 0) return err;
     stored.txn->decisive = true;
     if (commit->how != APP_COMMIT_ADVANCE)
@@ -73,6 +78,7 @@ static int try_commit(struct task *task, void *arg)
     if (commit->how == APP_COMMIT_REMOVE) {
         consumer->seq = consumer->lag = 0;
         db_drop(stored.txn, stored.key);
+        db_drop(stored.txn, stored.owner.key);
         return stored.version == 0 ? 0 : app_txn_commit(stored.txn);
     }
     /* A commit for deleted records must not bring the stream back. Nor was the consumer reset: its
@@ -82,6 +88,14 @@ static int try_commit(struct task *task, void *arg)
         consumer->lag = app_lag(&stored.info, consumer->seq);
         return 0;
     }
+    bool creates = stored.version == 0;
+    if (commit->how == APP_COMMIT_RESET)
+        consumer_owner_reset(stored.txn, stored.owner, commit->caller, stored.stream_version + 1,
+                             creates);
+    else
+        err = consumer_owner_commit(stored.txn, stored.owner, commit->caller,
+                                    creates ? stored.stream_version + 1 : 0);
+    if (err != 0) return err;
     bool moved_back = stored.seq < commit->previous;
     bool stays =
         commit->how == APP_COMMIT_ADVANCE && stored.version != 0 && consumer->seq <= stored.seq;
@@ -91,11 +105,11 @@ static int try_commit(struct task *task, void *arg)
     return stays ? 0 : consumer_store(&stored, consumer->seq);
 }
 
-int app_stream_commit(struct task *task, struct app_stream stream, enum app_commit how,
-                      seq_t previous, struct app_consumer *consumer)
+int app_stream_commit(struct task *task, struct app_stream stream, struct app_commit commit,
+                      struct app_consumer *consumer)
 {
-    return RETRY_CONFLICTS(
-        task, try_commit(task, &(struct plain_commit){stream, how, previous, consumer}));
+    return RETRY_CONFLICTS(task,
+                           try_commit(task, &(struct plain_commit){stream, commit, consumer}));
 }
 
 /* ---- instances with a lease; their positions are "EPOCH~SEQ~STREAM~" ---- */
@@ -117,6 +131,16 @@ static int position_parse(struct task *task, const struct lease_request *request
     return epoch == client_epoch(task->client) ? 0 : ERR_LOCKED;
 }
 
+static int commit_late(const struct stored_consumer *stored, const struct lease_request *request,
+                       seq_t seq)
+{
+    bool counts = stored->version != 0 && seq > stored->seq &&
+                  consumer_owner_accepts_late(stored->txn->task, stored->owner, request->caller,
+                                              request->lease);
+    int err = counts ? consumer_store(stored, seq) : 0;
+    return err != 0 ? err : ERR_LOCKED;
+}
+
 int consumer_try_sync(struct task *task, struct lease_request *request)
 {
     struct stored_consumer stored;
@@ -127,14 +151,22 @@ int consumer_try_sync(struct task *task, struct lease_request *request)
     if (err == 0) err = consumer_load(task, request->target, request->consumer, &stored);
     if (err == 0) err = db_get(task, stored.txn->txn.stream, key, &lease);
     if (err != 0) return err;
-    if (request->lease != 0 && !lease_is_held(task, request, lease.value)) return ERR_LOCKED;
+    if (request->lease != 0 && !lease_is_held(task, request, lease.value))
+        return commit_late(&stored, request, seq);
     /* The stream was deleted under this lease. The next page reports what the instance missed. */
     bool outlived = stored.version == 0 && request->lease != 0 && seq <= stored.deleted.last;
-    request->alone = request->lease != 0 || lease.version == 0 ||
+    bool creates = stored.version == 0 && (!outlived || request->action == LEASE_REBALANCE);
+    uint64_t number = request->lease != 0 ? request->lease : stored.stream_version + 1;
+    if (creates || stored.version != 0)
+        err =
+            consumer_owner_commit(stored.txn, stored.owner, request->caller, creates ? number : 0);
+    if (err != 0) return err;
+    request->alone = request->lease != 0 || lease.version == 0 || request->take_over ||
                      slice_equal(lease_decode(lease.value).instance, request->instance);
     if (!request->alone) return 0;
-    if (request->lease == 0) request->lease = stored.stream_version + 1;
-    if (stored.version == 0) stored.seq = outlived ? seq : stored.info.first - 1;
+    request->lease = number;
+    seq_t first = request->from != 0 ? request->from : stored.info.first;
+    if (stored.version == 0) stored.seq = outlived ? seq : first - 1;
     if (stored.seq == 0) stored.seq = stored.deleted.last;
     if (seq < stored.seq) seq = stored.seq;
     request->position = position_text(task, request->target.name, seq);

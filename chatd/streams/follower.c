@@ -20,7 +20,8 @@ int follower_sync(struct task *task, struct lease_request *request)
     return RETRY_CONFLICTS(task, try_sync(task, request));
 }
 
-int follower_read(struct task *task, const struct lease_request *request, struct prefix_page *page)
+static int read_page(struct task *task, const struct lease_request *request,
+                     struct prefix_page *page)
 {
     struct prefix_position *position = NULL;
     if (request->one_stream) return consumer_read(task, request, page);
@@ -30,6 +31,17 @@ int follower_read(struct task *task, const struct lease_request *request, struct
         position != NULL ? 0 : prefix_seek(task, request->target, request->position, &position);
     if (err == ERR_VERSION) page->position = prefix_tell(task, request->target, position);
     return err != 0 ? err : prefix_read(task, request->target, position, page);
+}
+
+int follower_read(struct task *task, const struct lease_request *request, struct prefix_page *page)
+{
+    int err = read_page(task, request, page);
+    if (err != ERR_RESET) return err;
+    struct store_query deleted =
+        app_deleted_query(task, (struct app_stream){request->target.namespace, page->gap.stream});
+    err = db_query(task, &deleted);
+    page->gap_deleted = app_deleted_of(&deleted).last >= page->gap.seq;
+    return err != 0 ? err : ERR_RESET;
 }
 
 struct lease_monitor follower_monitor(struct task *task, const struct lease_request *request)
@@ -56,6 +68,9 @@ const char *follower_error_text(int err)
             return "the cluster was restored, and has lost records that came before this position";
         case ERR_LOCKED:
             return "this instance no longer holds the lease: continue without lease and position";
+        case ERR_NOT_OWNER:
+            return "this consumer belongs to another token, and a read-only token moves only its "
+                   "own";
         case ERR_EXISTS:
             return "prefix differs from the one that this consumer was created with";
         case ERR_TOO_BIG:

@@ -5,7 +5,8 @@
  * Errors: those of catalog.h, and:
  * - ERR_INVAL: the position is not one of this target.
  * - ERR_RESET, ERR_VERSION: records were trimmed or lost in a restore; see prefix_read.h.
- * - ERR_LOCKED: the instance no longer holds the lease, and nothing was committed.
+ * - ERR_LOCKED: the instance no longer holds the lease. Its position may still have counted.
+ * - ERR_NOT_OWNER: the consumer belongs to another token.
  * - ERR_EXISTS: the consumer has another prefix.
  * - ERR_TOO_BIG: there are too many consumers or instances. */
 #ifndef CHATD_STREAMS_FOLLOWER_H_

@@ -10,6 +10,7 @@ struct lease lease_decode(struct slice value)
     struct lease lease = {.number = read_varint(&r)};
     lease.epoch = read_varint(&r);
     lease.instance = read_slice(&r, APP_NAME_BYTES_MAX);
+    lease.duration_ms = reader_left(&r) > 0 ? read_varint(&r) : LEASE_MS;
     return lease;
 }
 
@@ -29,6 +30,7 @@ void lease_write(struct db_txn *txn, struct slice key, uint64_t version,
         buf_varint(value, request->lease);
         buf_varint(value, client_epoch(txn->task->client));
         buf_slice(value, request->instance);
+        if (request->lease_ms > LEASE_MS) buf_varint(value, request->lease_ms);
     }
     db_if_version(txn, key, version);
     db_set_or_drop(txn, key, buf_bytes(value));
@@ -57,7 +59,7 @@ void lease_monitor_check(struct task *task, struct lease_monitor *monitor)
         uint64_t silent_ms = silent_ms_of(monitor->seen, lease.version, passed_ms);
         buf_u64(seen, lease.version);
         buf_u64(seen, silent_ms);
-        if (silent_ms < LEASE_MS) continue;
+        if (silent_ms < lease_decode(lease.value).duration_ms) continue;
         struct db_txn *txn = db_txn(task, monitor->stream);
         db_if_version(txn, lease.key, lease.version);
         db_drop(txn, lease.key);

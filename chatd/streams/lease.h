@@ -2,15 +2,17 @@
  *
  * A lease is an attribute. Its holder rewrites it with every commit, on the condition that it is
  * still there, and that is what fences the commits. It stores no time: it expires when a front-end
- * has seen it unchanged for LEASE_MS. So neither a wrong clock nor an outage ends a lease early.
- * Errors: those of chatd/db/db.h. Tests: stream_follow_test. */
+ * has seen it unchanged for its duration. So neither a wrong clock nor an outage ends a lease
+ * early. Errors: those of chatd/db/db.h. Tests: stream_follow_test. */
 #ifndef CHATD_STREAMS_LEASE_H_
 #define CHATD_STREAMS_LEASE_H_
 
 #include "chatd/streams/app_stream.h"
+#include "chatd/streams/consumer_owner.h"
 
 enum {
-    LEASE_MS = 3000,
+    LEASE_MS = 3000, /* The default and the minimum. */
+    LEASE_MS_MAX = 600 * 1000,
     LEASE_RENEW_MS = 1000,
     LEASE_CHECK_MS = 250,
 };
@@ -20,6 +22,12 @@ struct lease_request {
     struct app_stream target; /* Its name is a prefix, unless `one_stream` is set. */
     bool one_stream;
     struct slice consumer, instance;
+    struct consumer_caller caller;
+    uint64_t lease_ms; /* 0 means LEASE_MS. */
+    /* With `one_stream`, for an instance that joins: a new consumer's first record, or 0 for the
+     * oldest, and whether to end another instance's lease. */
+    seq_t from;
+    bool take_over;
     enum { LEASE_RENEW, LEASE_REBALANCE, LEASE_LEAVE } action;
     /* The lease's number, or 0 to join. Only LEASE_REBALANCE changes it. */
     uint64_t lease;
@@ -30,7 +38,7 @@ struct lease_request {
 };
 
 struct lease {
-    uint64_t number, epoch;
+    uint64_t number, epoch, duration_ms;
     struct slice instance;
 };
 struct lease lease_decode(struct slice value);

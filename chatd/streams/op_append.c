@@ -136,8 +136,8 @@ static void take_keys(struct append *append, unsigned count)
     bool several = count > 1;
     txn->producer = several ? slice_str("") : append->keys[0].producer;
     txn->n = several ? 0 : 1;
-    txn->keys = append->keys;
-    txn->keys_count = several ? count : 0;
+    txn->keys.all = append->keys;
+    txn->keys.count = several ? count : 0;
     txn->records_count = append->keys[0].records_count;
     for (unsigned i = 1; i < count; i++) {
         append->records[txn->records_count].flags = RECORD_COUNTED;
@@ -163,7 +163,7 @@ static void committed(struct client_txn *request, int err, const struct outcome 
                                        "the outcome is unknown, and without key or producer a "
                                        "retry may append the records twice"};
         refuse(append, fault, NULL, 0);
-    } else if (outcome->status == ERR_EXISTS && outcome->failed < append->txn.keys_count) {
+    } else if (outcome->status == ERR_EXISTS && outcome->failed < append->txn.keys.count) {
         take_keys(append, append->tries++ == 0 ? outcome->failed : 1);
         stream_ready(&append->use, 0);
     } else if (app_append_needs_retry(&append->txn, outcome)) {
@@ -233,7 +233,7 @@ static void stream_ready(struct stream_use *use, int err)
     /* Cancel if the connection closed during the wait, because its token may have been revoked. */
     if (session == NULL || !conn_is_open(session->conn)) err = ERR_CANCELED;
     bool has_space = err == 0 && use->stream->listed && !tenant_full(use->tenant);
-    if (!has_space && append->txn.keys_count > 0) take_keys(append, 1);
+    if (!has_space && append->txn.keys.count > 0) take_keys(append, 1);
     if (use->wants_deleted) append->parts.checks[APP_FAILED_EXPECT].number = use->deleted_last;
     if (err != 0)
         refuse(append, stream_fault(err), NULL, 0);

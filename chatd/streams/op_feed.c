@@ -1,7 +1,8 @@
 /* chatd/streams/op_feed.c -- stream.feed, and the operations of shared consumers.
  *
  * Like stream.follow, these are long polls. A request holds its connection's turn for large
- * responses only while it reads and answers, not while it waits for records. */
+ * responses only while it reads and answers, not while it waits for records. If too many are
+ * waiting, a request returns its empty page at once, so that every reader makes progress. */
 #include <inttypes.h>
 
 #include "chatd/streams/fields.h"
@@ -12,8 +13,7 @@
 #include "chatd/streams/tenant_jobs.h"
 
 enum {
-    /* Per namespace and worker. Each holds a stack, and renewals need some too. */
-    FEEDS_MAX = POOL_REQUESTS_MAX * 3 / 4,
+    FEEDS_MAX = 1024, /* Waiting requests per namespace and worker. Each holds a stack. */
     CLOSE_CHECK_MS = 1000,
 };
 
@@ -23,6 +23,7 @@ static int refuse(struct rpc *rpc, int err, struct slice position)
     const char *text = follower_error_text(err);
     if (text == NULL) return rpc_refuse(rpc, stream_fault(err));
     if (err == ERR_LOCKED) return rpc_fail(rpc, FAULT_LEASE, "%s", text);
+    if (err == ERR_NOT_OWNER) return rpc_fail(rpc, FAULT_DENIED, "%s", text);
     if (err == ERR_TOO_BIG) return rpc_fail(rpc, FAULT_QUOTA, "%s", text);
     if (err != ERR_VERSION) return rpc_fail(rpc, FAULT_FIELD, "%s", text);
     put_restored(rpc->refusal, rpc->task->client);
@@ -94,21 +95,45 @@ static bool await_records(struct rpc *rpc, struct prefix_watch *watch, uint64_t 
     return err == 0;
 }
 
+static void feed_ended(void *tenant)
+{
+    ((struct tenant *)tenant)->feeds_count--;
+}
+
+/* Returns NULL if the request cannot wait. */
+static struct prefix_watch *begin_watching(struct rpc *rpc, struct tenant *tenant,
+                                           struct app_stream target)
+{
+    struct prefix_watch *watch;
+    if (tenant->feeds_count >= FEEDS_MAX || scheduler_is_crowded(rpc->task->scheduler) ||
+        tenant_watch_prefix(rpc->task, tenant, target, &watch) != 0)
+        return NULL;
+    tenant->feeds_count++;
+    task_defer(rpc->task, feed_ended, tenant);
+    rpc_begin_long_poll(rpc);
+    return watch;
+}
+
 static int poll_page(struct rpc *rpc, struct tenant *tenant, struct lease_request request,
                      struct prefix_page *page)
 {
     struct task *task = rpc->task;
     uint64_t wait_ms = (uint64_t)arg_number(rpc->args, "wait_ms");
-    struct prefix_page empty = {.limit = (uint32_t)arg_number(rpc->args, "limit"),
-                                .skip_trimmed = arg_flag(rpc->args, "skip_trimmed")};
-    int err = wait_ms > 0 ? tenant_watch_prefix(task, tenant, request.target, &empty.watch) : 0;
+    /* An instance must ask again in time to renew its lease, or to get one. */
+    uint64_t renew_ms = request.lease != 0 ? request.lease_ms / 3 : LEASE_RENEW_MS;
+    if (request.consumer.len > 0 && wait_ms > renew_ms) wait_ms = renew_ms;
+    struct prefix_page empty = {
+        .limit = (uint32_t)arg_number(rpc->args, "limit"),
+        .skip_trimmed = arg_flag(rpc->args, "skip_trimmed"),
+        .watch = wait_ms > 0 ? begin_watching(rpc, tenant, request.target) : NULL};
+    int err = 0;
     struct buf *position = task_buf(task);
     for (const struct task_block *memory = task_mark(task); err == 0;
          task_free_since(task, memory)) {
         uint64_t mark = empty.watch != NULL ? prefix_watch_mark(empty.watch) : 0;
         *page = empty;
         err = read_in_turn(rpc, &request, page);
-        if (err != 0 || page->count > 0 || page->more ||
+        if (err != 0 || page->count > 0 || page->more || empty.watch == NULL ||
             !await_records(rpc, empty.watch, mark, rpc->received_ms + wait_ms))
             break;
         buf_keep(position, page->position);
@@ -122,10 +147,11 @@ static int refuse_gap(struct rpc *rpc, const struct prefix_page *page, uint64_t 
     out_key_string(rpc->refusal, "stream", page->gap.stream);
     out_key_uint(rpc->refusal, "first", page->gap.seq + 1);
     out_key_string(rpc->refusal, "position", page->position);
+    if (page->gap_deleted) out_key_bool(rpc->refusal, "deleted", true);
     if (lease != 0) out_key_uint(rpc->refusal, "lease", lease);
     return rpc_fail(rpc, FAULT_TRIM,
                     "unread records of %.*s up to %" PRIu64
-                    " have been deleted: set skip_trimmed to go on without them",
+                    " have been deleted: continue from `position` to go on without them",
                     (int)page->gap.stream.len, (const char *)page->gap.stream.data, page->gap.seq);
 }
 
@@ -154,41 +180,26 @@ static int answer_page(struct rpc *rpc, struct tenant *tenant, const struct leas
     return 0;
 }
 
-static void feed_ended(void *tenant)
-{
-    ((struct tenant *)tenant)->feeds_count--;
-}
-
-static int admit(struct rpc *rpc, struct tenant *tenant)
-{
-    if (args_failed(rpc->args)) return rpc_refuse(rpc, rpc->args->fault);
-    if (tenant->feeds_count >= FEEDS_MAX)
-        return rpc_fail(
-            rpc, FAULT_RATE,
-            "this namespace already has %d requests of stream.feed and stream.consume waiting",
-            FEEDS_MAX);
-    tenant->feeds_count++;
-    task_defer(rpc->task, feed_ended, tenant);
-    return 0;
-}
-
 static int op_feed(struct rpc *rpc)
 {
     struct tenant *tenant = hold_tenant(rpc);
     struct lease_request request = {.target = {tenant->name, arg_prefix(rpc->args)},
                                     .position = arg_text(rpc->args, "position")};
-    int err = admit(rpc, tenant);
-    return err != 0 ? err : answer_page(rpc, tenant, &request);
+    if (args_failed(rpc->args)) return rpc_refuse(rpc, rpc->args->fault);
+    return answer_page(rpc, tenant, &request);
 }
 
 /* ---- shared consumers ---- */
 
-static struct lease_request request_of(struct args *args, const struct tenant *tenant)
+static struct lease_request request_of(struct rpc *rpc, const struct tenant *tenant)
 {
+    struct args *args = rpc->args;
     struct lease_request request = {.target = {tenant->name, arg_prefix(args)},
                                     .one_stream = arg_given(args, "stream"),
                                     .consumer = arg_app_name(args, "consumer"),
                                     .instance = arg_app_name(args, "instance"),
+                                    .caller = consumer_caller_of(rpc),
+                                    .lease_ms = (uint64_t)arg_number(args, "lease_ms"),
                                     .lease = (uint64_t)arg_number(args, "lease"),
                                     .position = arg_text(args, "position")};
     if (request.one_stream) request.target.name = arg_app_name(args, "stream");
@@ -207,28 +218,35 @@ static int sync_lease(struct rpc *rpc, struct tenant *tenant, struct lease_reque
         err = tenant_monitor_leases(rpc->task, tenant, request);
     if (err == ERR_TOO_BIG)
         (void)!tenant_monitor_leases(rpc->task, tenant, request); /* All instances may be dead. */
+    if (err == ERR_INVAL && request->from != 0)
+        return rpc_bad_field(rpc, "from", "must be at most the last record + 1");
     return err == 0 ? 0 : refuse(rpc, err, request->position);
 }
 
 static int op_consume(struct rpc *rpc)
 {
     struct tenant *tenant = hold_tenant(rpc);
-    struct lease_request request = request_of(rpc->args, tenant);
+    struct lease_request request = request_of(rpc, tenant);
     request.action = LEASE_REBALANCE;
-    int err = admit(rpc, tenant);
-    if (err == 0 && request.one_stream && request.lease == 0)
-        err = open_for_writing(rpc, tenant, request.target.name);
+    request.from = (seq_t)arg_number(rpc->args, "from");
+    request.take_over = arg_flag(rpc->args, "take_over");
+    if (!request.one_stream && (request.from != 0 || request.take_over))
+        args_refuse(rpc->args, "stream", "is required with from or take_over");
+    int err = rpc_check_history(rpc, request.target, request.from > 0 ? request.from - 1 : 0);
+    bool joins_stream = request.one_stream && request.lease == 0;
+    if (err == 0 && joins_stream) err = check_may_create(rpc->task, request.caller, request.target);
+    if (err == 0 && joins_stream) err = open_for_writing(rpc, tenant, request.target.name);
     if (err == 0) err = sync_lease(rpc, tenant, &request);
-    if (err != 0) return err;
+    if (err != 0 && err != ERR_NO_STREAM) return err; /* It stands by until the stream exists. */
     out_key_uint(rpc->reply, "lease", request.lease);
-    out_key_uint(rpc->reply, "lease_ms", LEASE_MS);
+    out_key_uint(rpc->reply, "lease_ms", request.lease_ms);
     return answer_page(rpc, tenant, &request);
 }
 
 static int op_renew(struct rpc *rpc)
 {
     struct tenant *tenant = hold_tenant(rpc);
-    struct lease_request request = request_of(rpc->args, tenant);
+    struct lease_request request = request_of(rpc, tenant);
     request.action = arg_flag(rpc->args, "leave") ? LEASE_LEAVE : LEASE_RENEW;
     if (args_failed(rpc->args)) return rpc_refuse(rpc, rpc->args->fault);
     int err = sync_lease(rpc, tenant, &request);
@@ -242,6 +260,7 @@ static int op_reset(struct rpc *rpc)
     struct shared_reset reset = {.prefix = {hold_tenant(rpc)->name, arg_prefix(args)},
                                  .any_prefix = !arg_given(args, "prefix"),
                                  .consumer = arg_app_name(args, "consumer"),
+                                 .caller = consumer_caller_of(rpc),
                                  .position = arg_text(args, "position"),
                                  .remove = arg_flag(args, "remove")};
     if (reset.remove == (reset.position.len > 0))
@@ -285,7 +304,9 @@ static int op_consumers(struct rpc *rpc)
         OPTIONAL("stream", STRING,                                                             \
                  "instead of `prefix`: one stream, whose consumer is that of `stream.commit`", \
                  .max = APP_NAME_BYTES_MAX),                                                   \
-        POSITION_FIELD("the position to commit")
+        POSITION_FIELD("the position to commit"),                                              \
+        OPTIONAL("lease_ms", INT, "how long the lease lasts; default 3000", .min = LEASE_MS,   \
+                 .max = LEASE_MS_MAX, .absent = LEASE_MS)
 #define FEED_ANSWERS                                                                              \
     ALWAYS("records", "record[]", "the next records, in order within each stream"),               \
         ALWAYS("position", "string", "the position after this page"),                             \
@@ -318,12 +339,18 @@ const struct op_row STREAM_FEED_OPS[] = {
      .does = "Commits the position of one instance of a [shared "
              "consumer](PROTOCOL.md#shared-consumers), and returns the next records of its "
              "streams. A new consumer starts at the oldest records.",
-     .fields =
-         FIELDS(INSTANCE_FIELDS, OPTIONAL("lease", INT, "from the previous page; omit it to join"),
-                PAGE_FORMAT_FIELDS,
-                OPTIONAL("wait_ms", INT, "return an empty page after this long; default 1000",
-                         .max = LEASE_RENEW_MS, .absent = LEASE_RENEW_MS),
-                SKIP_FIELD),
+     .fields = FIELDS(
+         INSTANCE_FIELDS, OPTIONAL("lease", INT, "from the previous page; omit it to join"),
+         PAGE_FORMAT_FIELDS,
+         OPTIONAL(
+             "wait_ms", INT,
+             "return an empty page after this long, or after a third of the lease; default 1000",
+             .max = 25000, .absent = LEASE_RENEW_MS),
+         OPTIONAL("from", SEQ, "with `stream`: the first record of a new consumer"),
+         EPOCH_FIELD("from"),
+         OPTIONAL("take_over", BOOL,
+                  "with `stream`: `true` ends another instance's lease instead of standing by"),
+         SKIP_FIELD),
      .answers = FIELDS(
          ALWAYS("lease", "int",
                 "rises when the instance's streams change; 0 while another instance has the one "
@@ -336,8 +363,8 @@ const struct op_row STREAM_FEED_OPS[] = {
     {.name = "stream.renew",
      .run = op_renew,
      .flags = OP_REPEATABLE | OP_NAMESPACE | OP_CONSUMER,
-     .does = "Renews an instance's lease while it works on a page, or ends it. Fails with `LEASE`, "
-             "and commits nothing, if the lease has ended.",
+     .does = "Renews an instance's lease while it works on a page, or ends it. Fails with `LEASE` "
+             "if the lease has ended.",
      .fields =
          FIELDS(INSTANCE_FIELDS, REQUIRED("lease", INT, "from the latest page"),
                 OPTIONAL("leave", BOOL, "`true` gives the streams to the other instances at once")),

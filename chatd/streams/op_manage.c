@@ -2,6 +2,7 @@
 #include "chatd/rpc/rpc.h"
 #include "chatd/streams/consumer.h"
 #include "chatd/streams/fields.h"
+#include "chatd/streams/follower.h"
 #include "chatd/streams/op_history.h"
 #include "chatd/streams/op_tenant.h"
 #include "chatd/streams/tenant_streams.h"
@@ -13,17 +14,25 @@ static int op_commit(struct rpc *rpc)
     struct app_stream stream = {tenant->name, arg_app_name(args, "stream")};
     struct app_consumer consumer = {.name = arg_app_name(args, "consumer"),
                                     .seq = (seq_t)arg_number(args, "seq")};
-    enum app_commit how = arg_flag(args, "reset") ? APP_COMMIT_RESET : APP_COMMIT_ADVANCE;
+    struct app_commit commit = {
+        .how = arg_flag(args, "reset") ? APP_COMMIT_RESET : APP_COMMIT_ADVANCE,
+        .previous = (seq_t)arg_number(args, "previous"),
+        .caller = consumer_caller_of(rpc)};
     if (arg_flag(args, "remove"))
-        how = APP_COMMIT_REMOVE;
+        commit.how = APP_COMMIT_REMOVE;
     else if (!arg_given(args, "seq"))
         args_refuse(args, "seq", "is required unless remove is true");
-    if (how != APP_COMMIT_ADVANCE && rpc_session(rpc)->who.read_only)
+    if (commit.how != APP_COMMIT_ADVANCE && commit.caller.token->read_only)
         return rpc_fail(rpc, FAULT_DENIED, "a read-only token cannot reset or remove a consumer");
     int err = rpc_check_history(rpc, stream, consumer.seq);
+    if (err == 0) err = check_may_create(rpc->task, commit.caller, stream);
+    if (err == ERR_NO_STREAM && consumer.seq == 0)
+        return rpc_fail(rpc, FAULT_DENIED, "a read-only token cannot create a stream");
     if (err == 0) err = open_for_writing(rpc, tenant, stream.name);
-    if (err != 0) return err;
-    err = app_stream_commit(rpc->task, stream, how, (seq_t)arg_number(args, "previous"), &consumer);
+    /* Any other position in a missing stream is deleted or invalid, and is not stored. */
+    if (err != 0 && err != ERR_NO_STREAM) return err;
+    err = app_stream_commit(rpc->task, stream, commit, &consumer);
+    if (err == ERR_NOT_OWNER) return rpc_fail(rpc, FAULT_DENIED, "%s", follower_error_text(err));
     if (err == ERR_GAP) {
         out_key_uint(rpc->refusal, "seq", consumer.seq);
         return rpc_fail(rpc, FAULT_VER, "the consumer was moved back: continue after `seq`");

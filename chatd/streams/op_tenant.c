@@ -11,6 +11,23 @@ struct tenant *hold_tenant(struct rpc *rpc)
     return tenant;
 }
 
+struct consumer_caller consumer_caller_of(struct rpc *rpc)
+{
+    const struct session_who *who = &rpc_session(rpc)->who;
+    struct namespace *namespace = task_alloc(rpc->task, sizeof(*namespace));
+    *namespace = who->tenant->namespace;
+    return (struct consumer_caller){namespace, &namespace->tokens[who->tenant_token]};
+}
+
+int check_may_create(struct task *task, struct consumer_caller caller, struct app_stream stream)
+{
+    struct item_view entry;
+    if (!caller.token->read_only) return 0;
+    int err = db_get(task, db_name(task, APP_STREAM, stream.namespace),
+                     db_name(task, CATALOG_ENTRY, stream.name), &entry);
+    return err == 0 && entry.version == 0 ? ERR_NO_STREAM : err;
+}
+
 struct stream_wait {
     struct stream_use use;
     struct task *task;

@@ -28,6 +28,7 @@ struct prefix_page {
     bool more;                      /* Read again without waiting. */
     struct slice position, partial; /* See prefix_position_text. `partial` has the steps. */
     struct feed_row gap;            /* With ERR_RESET: the stream, and its last trimmed record. */
+    bool gap_deleted;               /* That stream was deleted. Only follower_read sets this. */
 };
 
 /* Read the page after `position`, and advance that. Returns ERR_RESET if the next records have been

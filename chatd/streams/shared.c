@@ -7,7 +7,7 @@
 
 /* A consumer's attributes are "s/<consumer> <kind><slot>". Slots are reused, so that instances with
  * ever new names leave no tombstones behind. */
-enum { KIND_ASSIGNMENT = 'a', KIND_LEASE = 'l', KIND_POSITION = 'p' };
+enum { KIND_ASSIGNMENT = 'a', KIND_LEASE = 'l', KIND_OWNER = 'o', KIND_POSITION = 'p' };
 
 static struct slice keys_of(struct task *task, struct slice consumer)
 {
@@ -38,8 +38,9 @@ int shared_read(struct task *task, struct slice namespace, struct slice consumer
     struct shared_state *state = *out = task_alloc(task, sizeof(*state));
     state->stream = db_name(task, SHARED_STREAM, namespace);
     state->consumer = consumer;
+    state->owner.key = key_of(task, state, KIND_OWNER, 0);
     struct store_query query =
-        query_attributes(state->stream, keys_of(task, consumer), 1 + 2 * SHARED_INSTANCES_MAX);
+        query_attributes(state->stream, keys_of(task, consumer), 2 + 2 * SHARED_INSTANCES_MAX);
     int err = db_query(task, &query);
     if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
     state->stream_version = query.head.version;
@@ -52,6 +53,7 @@ int shared_read(struct task *task, struct slice namespace, struct slice consumer
         if (slot >= SHARED_INSTANCES_MAX) return ERR_CORRUPT;
         if (kind == KIND_LEASE) state->slots[slot].lease = item;
         if (kind == KIND_POSITION) state->slots[slot].position = item.value;
+        if (kind == KIND_OWNER) state->owner = consumer_owner_decode(item.key, item.value);
         if (kind != KIND_ASSIGNMENT) continue;
         state->version = item.version;
         state->prefix = read_slice(&value, APP_NAME_BYTES_MAX);
@@ -158,21 +160,69 @@ static int member_load(struct task *task, struct lease_request *request,
     return err;
 }
 
-/* A request may arrive late or twice, so no cursor moves back. */
+static int parse_reached(struct task *task, const struct lease_request *request,
+                         const struct prefix_position **out)
+{
+    const struct prefix_position *now = prefix_position_start(task, false);
+    const struct prefix_position *reached = *out =
+        prefix_position_parse(task, request->target, request->position);
+    if (reached == NULL) return ERR_INVAL;
+    return reached->cluster == now->cluster && reached->parts_count == now->parts_count
+               ? 0
+               : ERR_LOCKED;
+}
+
+/* A request may arrive late or twice, so no cursor moves back. Returns whether any has moved. */
+static bool advance(struct prefix_position *position, const struct prefix_position *reached)
+{
+    bool moved = false;
+    for (unsigned i = 0; i < position->parts_count; i++) {
+        if (!position->cursors[i].included || !reached->cursors[i].included ||
+            !prefix_cursor_is_before(&position->cursors[i], &reached->cursors[i]))
+            continue;
+        position->cursors[i] = reached->cursors[i];
+        moved = true;
+    }
+    return moved;
+}
+
 static int member_advance(struct task *task, const struct lease_request *request,
                           struct prefix_position *own)
 {
-    const struct prefix_position *reached =
-        prefix_position_parse(task, request->target, request->position);
-    if (reached == NULL) return ERR_INVAL;
-    if (reached->cluster != own->cluster || reached->parts_count != own->parts_count)
-        return ERR_LOCKED;
+    const struct prefix_position *reached;
+    int err = parse_reached(task, request, &reached);
+    if (err != 0) return err;
     own->next = reached->next;
-    for (unsigned i = 0; i < own->parts_count; i++)
-        if (own->cursors[i].included &&
-            prefix_cursor_is_before(&own->cursors[i], &reached->cursors[i]))
-            own->cursors[i] = reached->cursors[i];
+    (void)advance(own, reached);
     return 0;
+}
+
+/* Advance the partitions of an instance that has lost its lease, wherever they are now. Otherwise,
+ * a record that takes longer than the lease would be handled again and again. */
+static int commit_late(struct task *task, const struct shared_state *state,
+                       const struct lease_request *request)
+{
+    const struct prefix_position *reached;
+    if (state->version == 0 || request->position.len == 0 ||
+        !consumer_owner_accepts_late(task, state->owner, request->caller, request->lease) ||
+        parse_reached(task, request, &reached) != 0)
+        return ERR_LOCKED;
+    struct db_txn *txn = app_txn(task, state->stream);
+    struct prefix_position *unassigned = prefix_position_start(task, false);
+    int err = shared_collect(task, state->unassigned, unassigned);
+    bool moved = advance(unassigned, reached);
+    for (unsigned i = 0; i < SHARED_INSTANCES_MAX && err == 0; i++) {
+        if (state->slots[i].position.len == 0) continue;
+        struct prefix_position *position = prefix_position_start(task, false);
+        err = shared_collect(task, state->slots[i].position, position);
+        if (!advance(position, reached)) continue;
+        moved = true;
+        db_if_equals(txn, key_of(task, state, KIND_POSITION, i), state->slots[i].position);
+        db_set(txn, key_of(task, state, KIND_POSITION, i), encode_stored(position, task_buf(task)));
+    }
+    if (err == 0 && moved) err = put_assignment(txn, state, state->prefix, unassigned);
+    if (err == 0 && moved) err = app_txn_commit(txn);
+    return err != 0 ? err : ERR_LOCKED;
 }
 
 static unsigned included_count(const struct prefix_position *position)
@@ -214,14 +264,18 @@ int shared_try_sync(struct task *task, struct lease_request *request)
     if (err != 0) return err;
     if (state->version != 0 && !slice_equal(state->prefix, request->target.name)) return ERR_EXISTS;
     struct shared_member member = {.state = state, .slot = find_slot(state, request->instance)};
-    if (member.slot == SHARED_INSTANCES_MAX) return request->lease != 0 ? ERR_LOCKED : ERR_TOO_BIG;
-    const struct item_view *lease = &state->slots[member.slot].lease;
-    if (request->lease != 0 && !lease_is_held(task, request, lease->value)) return ERR_LOCKED;
-    err = member_load(task, request, &member);
+    const struct item_view *lease =
+        member.slot < SHARED_INSTANCES_MAX ? &state->slots[member.slot].lease : NULL;
+    if (request->lease != 0 && (lease == NULL || !lease_is_held(task, request, lease->value)))
+        return commit_late(task, state, request);
+    if (lease == NULL) return ERR_TOO_BIG;
+    struct db_txn *txn = app_txn(task, state->stream);
+    err = consumer_owner_commit(txn, state->owner, request->caller,
+                                state->version == 0 ? state->stream_version + 1 : 0);
+    if (err == 0) err = member_load(task, request, &member);
     if (err == 0 && request->position.len > 0) err = member_advance(task, request, member.own);
     if (err != 0) return err;
 
-    struct db_txn *txn = app_txn(task, state->stream);
     unsigned count = included_count(member.own);
     request->rebalance_due =
         count > member.share || (count < member.share && included_count(member.unassigned) > 0);
@@ -265,8 +319,11 @@ static int try_reset(struct task *task, void *arg)
         db_if_version(txn, key_of(task, state, KIND_ASSIGNMENT, 0), state->version);
         db_drop(txn, key_of(task, state, KIND_ASSIGNMENT, 0));
         db_drop(txn, db_name(task, SHARED_NAME, reset->consumer));
+        db_drop(txn, state->owner.key);
         return state->version == 0 ? 0 : app_txn_commit(txn);
     }
+    consumer_owner_reset(txn, state->owner, reset->caller, state->stream_version + 1,
+                         state->version == 0);
     err = prefix_seek(task, prefix, reset->position, &position);
     if (err == ERR_VERSION) reset->position = prefix_tell(task, prefix, position);
     if (err == 0) err = put_assignment(txn, state, prefix.name, position);

@@ -21,6 +21,7 @@ struct shared_state {
      * consumer. Every change of the assignment rewrites it. */
     uint64_t version;
     struct slice prefix, unassigned;
+    struct consumer_owner owner;
     struct shared_slot {
         struct item_view lease;
         struct slice position; /* It outlives the lease until another instance collects it. */
@@ -41,6 +42,7 @@ struct shared_reset {
     struct app_stream prefix;
     bool any_prefix; /* The consumer keeps its own, so a new one is ERR_NOT_FOUND. */
     struct slice consumer;
+    struct consumer_caller caller;
     struct slice position; /* For prefix_seek. With ERR_VERSION, it is where the histories part. */
     bool remove;
 };

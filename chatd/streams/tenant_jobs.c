@@ -4,7 +4,7 @@
 #include <utlist.h>
 
 enum {
-    TENANT_JOBS_MAX = 256,
+    TENANT_JOBS_MAX = 512, /* Of each kind, so that watches cannot crowd out monitors. */
     LINGER_MS = LEASE_MS + 2 * LEASE_RENEW_MS,
 };
 
@@ -66,10 +66,12 @@ static struct tenant_job *job_use(struct task *user, struct tenant *tenant, stru
 {
     struct tenant_job *job = tenant->jobs;
     unsigned count = 0;
-    for (; job != NULL; job = job->next, count++)
+    for (; job != NULL; job = job->next) {
         if (slice_equal(job->monitor.stream, stream) && slice_equal(job->monitor.prefix, prefix))
             break;
-    if (count == TENANT_JOBS_MAX || user->scheduler->stopped) return NULL;
+        count += (job->watch != NULL) == (stream.len == 0);
+    }
+    if ((job == NULL && count >= TENANT_JOBS_MAX) || user->scheduler->stopped) return NULL;
     if (job == NULL) job = job_create(tenant, stream, prefix);
     job->users_count++;
     task_defer(user, job_release, job);

@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "chatd/proto/out.h"
+#include "chatd/rpc/epoch.h"
 #include "chatd/rpc/ops.h"
 #include "chatd/streams/tenant.h"
 #include "chatd/sync/features.h"
@@ -40,6 +41,7 @@ struct hello {
     struct admission admission;
     struct budget_waiter turn;
     bool authenticated;
+    bool bare;            /* It has positions, but no epoch. */
     bool admitted;        /* The device may come in. */
     int64_t expires_ms;   /* The token. */
     struct buf iv;        /* As given. */
@@ -145,13 +147,16 @@ static uint64_t epoch_of(const struct session *session, uint64_t said)
 }
 
 /* Ends a hello whose session is gone, or whose epoch turns out to be wrong now that the cluster is
- * reachable. The client then reconnects and gets the right one. */
+ * reachable. The client then reconnects and gets the right one. See also chatd/rpc/epoch.h. */
 static bool hello_abandon(struct hello *hello)
 {
     const struct session *session = hello->call.session;
     if (session != NULL) {
-        if (epoch_of(session, hello->epoch) == hello->epoch) return false;
         struct fault fault = fault_from_err(ERR_NO_LEADER);
+        const char *reason;
+        if (epoch_of(session, hello->epoch) == hello->epoch &&
+            (!hello->bare || epoch_check_bare(session, &fault, &reason)))
+            return false;
         hello_refuse(&hello->call, &fault, CLOSE_AWAY);
     }
     hello_free(hello);
@@ -458,6 +463,7 @@ static void op_hello(struct session *session, struct op *op, struct args *args)
     struct hello *hello = hello_make(session, op, pos, count);
     hello->expires_ms = claims.exp_ms;
     hello->epoch = epoch;
+    hello->bare = count > 0 && !arg_given(args, "epoch");
     if (same) buf_put(&hello->iv, iv.data, iv.len);
     hello->admission.permit.credential.kind = browser ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN;
     if (browser || !far_overdrawn(session) || hello_authenticate(hello))

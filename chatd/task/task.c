@@ -242,6 +242,11 @@ void scheduler_stop(struct scheduler *scheduler)
     }
 }
 
+bool scheduler_is_crowded(const struct scheduler *scheduler)
+{
+    return scheduler->running_count > scheduler->stacks_max / 2;
+}
+
 void scheduler_close(struct scheduler *scheduler)
 {
     CHECK(scheduler->running_count == 0);

@@ -41,6 +41,8 @@ struct scheduler {
 /* Make task_sleep and the functions of chatd/db/db.h return ERR_CANCELED from now on, so that all
  * tasks finish. Call this just before client_destroy. */
 void scheduler_stop(struct scheduler *scheduler);
+/* Whether half of the stacks are in use, so that no task should wait if it does not have to. */
+bool scheduler_is_crowded(const struct scheduler *scheduler);
 /* Free the spare stacks. All tasks must have ended. */
 void scheduler_close(struct scheduler *scheduler);
 

@@ -51,7 +51,8 @@
     X(40, ERR_DATA_KEY, "encrypted with a key that the data-key file does not contain")         \
     X(41, ERR_COLD, "the object store that holds old history is unavailable; try again")        \
     X(42, ERR_COLD_LOST, "an object that holds old history is missing or damaged")              \
-    X(43, ERR_EXPIRED, "the deadline has passed; nothing was done")
+    X(43, ERR_EXPIRED, "the deadline has passed; nothing was done")                             \
+    X(44, ERR_NOT_OWNER, "belongs to another token")
 
 enum {
 #define X(number, name, text) name = -(number),

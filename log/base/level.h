@@ -19,7 +19,9 @@ enum {
     LEVEL_SUPERSEDE = 13,    /* The list of superseded clusters (raft/wire/supersedes.h). */
     LEVEL_JOB_REPORTS = 13,  /* Reports of front-ends and periodic jobs. */
 
-    LEVEL_REQUESTS = 15, /* Transactions may have a `request`. */
+    LEVEL_LATE_COMMITS = 15, /* Every reset of a consumer is recorded with its owner. */
+    LEVEL_REACTOR_TAGS = 15, /* Reactions are tagged by author and message. */
+    LEVEL_REQUESTS = 15,     /* Transactions may have a `request`. */
 
     LEVEL_FLOOR = 14, /* The highest level of the previous release. */
     LEVEL_MAX = 15,

@@ -97,7 +97,7 @@
     X(wal_always_filled, "a busy log fills its files with zeros")                        \
     X(wal_unpadded, "after a burst, small batches go to blocks that were never written") \
     X(appends_unmerged, "runs of large records are never merged")                        \
-    X(trims_deferred, "runs of large records stay unmerged although they were trimmed")  \
+    X(trims_deferred, "trimmed records stay on the disk for half a day")                 \
     X(merges_unpaced, "merges run at the same pace however much is written")             \
     X(copy_unnoticed, "a copied data directory starts as if it were the original")       \
     X(dead_source_awaited, "a follower waits 30 s for a snapshot from a dead node")      \

@@ -160,7 +160,7 @@ static bool producer_admits(struct change *c)
 {
     struct row row;
     uint64_t last_n = 0;
-    if (c->txn->producer.len == 0) return c->txn->keys_count == 0 || apply_keys_admit(c);
+    if (c->txn->producer.len == 0) return c->txn->keys.count == 0 || apply_keys_admit(c);
     if (producer_load(c, c->txn->producer, &row)) {
         c->producer = row.value;
         CHECK(producer_row_last(row.value, &last_n));
@@ -513,6 +513,7 @@ static void trim_do(struct change *c)
     if ((before.flags & RECORD_COLD) == 0) buf_put(value, before.chain, sizeof(before.chain));
     row_key_make(&key, c->txn->stream, ROW_ATTRIBUTE, slice_str(TXN_TRIMMED));
     put(c, &key);
+    dead_note(c->store, c->index, first - c->head.first);
     c->head.first = first;
     if (first > c->head.cold)
         c->head.cold = 0;
@@ -597,7 +598,7 @@ static void txn_end(struct change *c)
     c->outcome.ordinal = c->head.ordinal;
     memcpy(c->outcome.chain, c->head.chain, sizeof(c->outcome.chain));
     producer_note(c);
-    if (c->txn->keys_count > 0) apply_keys_store(c);
+    if (c->txn->keys.count > 0) apply_keys_store(c);
     apply_request_store(c);
 }
 
@@ -686,8 +687,7 @@ static void applying_begin(struct store *store, index_t index, const struct entr
     if (c->time_ms < store->facts.time_ms) c->time_ms = store->facts.time_ms;
     if (MUTANT(apply_unstable)) c->time_ms += store->view->tables_count;
     store->applier.entry = applying;
-    if (index != store->applier.next_index)
-        memset(store->applier.counts, 0, sizeof(store->applier.counts));
+    if (index != store->applier.next_index) dependents_forget(store);
     store->applier.next_index = index + 1;
 }
 

@@ -15,12 +15,12 @@ static uint64_t digest_of(const struct txn_record *records, unsigned count)
 /* Count the leading keys that neither have a row nor occur earlier in the transaction. */
 static unsigned count_unused(struct change *c)
 {
-    const struct txn_key *keys = c->txn->keys;
-    size_t slots_count = 2 * (size_t)c->txn->keys_count;
+    const struct txn_key *keys = c->txn->keys.all;
+    size_t slots_count = 2 * (size_t)c->txn->keys.count;
     struct slice *seen = mem_zero(slots_count * sizeof(*seen));
     struct row row;
     unsigned i = 0;
-    for (; i < c->txn->keys_count && !producer_load(c, keys[i].producer, &row); i++) {
+    for (; i < c->txn->keys.count && !producer_load(c, keys[i].producer, &row); i++) {
         size_t slot = hash64(keys[i].producer) % slots_count;
         while (seen[slot].len != 0 && !slice_equal(seen[slot], keys[i].producer))
             slot = (slot + 1) % slots_count;
@@ -36,8 +36,8 @@ static void report_duplicates(struct change *c)
 {
     const struct txn_record *records = c->txn->records;
     struct outcome duplicate = {.duplicate = true, .details = true};
-    for (unsigned i = 0; i < c->txn->keys_count; i++) {
-        const struct txn_key *key = &c->txn->keys[i];
+    for (unsigned i = 0; i < c->txn->keys.count; i++) {
+        const struct txn_key *key = &c->txn->keys.all[i];
         struct row row;
         struct producer_row producer;
         if (!producer_load(c, key->producer, &row)) return;
@@ -58,7 +58,7 @@ static void report_duplicates(struct change *c)
 bool apply_keys_admit(struct change *c)
 {
     unsigned unused_count = count_unused(c);
-    if (unused_count == c->txn->keys_count) return true;
+    if (unused_count == c->txn->keys.count) return true;
     c->outcome.status = ERR_EXISTS;
     c->outcome.failed = (uint16_t)unused_count;
     report_duplicates(c);
@@ -67,8 +67,8 @@ bool apply_keys_admit(struct change *c)
 
 void apply_keys_store(struct change *c)
 {
-    for (unsigned i = 0, at = 0; i < c->txn->keys_count; i++) {
-        const struct txn_key *key = &c->txn->keys[i];
+    for (unsigned i = 0, at = 0; i < c->txn->keys.count; i++) {
+        const struct txn_key *key = &c->txn->keys.all[i];
         struct row_key row_key;
         struct producer_outcome outcome = {
             .content = digest_of(c->txn->records + at, key->records_count),

@@ -18,6 +18,8 @@
  * ones meanwhile, and an install or a repair may replace some: then the work was in vain. Runs are
  * in the order of their last entries, newest first: a merged one is where its newest part was.
  *
+ * A run that is at least a third dead (log/store/dead.h) is rewritten by itself in the same way.
+ *
  * Runs of large appended records are left alone until the store has COMPACT_RUNS_TOLERATED runs.
  * Merging them frees no space, and a reader needs as many blocks afterward. It only saves seeks. */
 #include "log/store/compact.h"
@@ -40,7 +42,10 @@ enum {
     STEPS_MAX = 8,          /* up to this. */
     ALLOWED_STEPS_MAX = 16, /* The limit for store_compact_allow. */
     LARGE_ROW_BYTES = 1024, /* Compressed. Messages, keys and state rows average far less. */
-    AGAIN_MS = 10 * 1000,   /* After one that failed; */
+    DEAD_PERCENT_MIN = 33,
+    /* Freeing space may write this much even if there is no room, from the WAL's reserve. */
+    ROOMLESS_BYTES = 2 * STEP_BYTES,
+    AGAIN_MS = 10 * 1000,             /* After one that failed; */
     DAMAGE_AGAIN_MS = 10 * 60 * 1000, /* and when a run is damaged: that does not mend itself. */
 };
 /* Neighbours that would be larger together stay as they are: each merge of theirs takes hours. */
@@ -50,15 +55,19 @@ enum {
 #define BULK_BYTES_MIN ((uint64_t)8 << 20)
 enum { BULK_COUNT = 256 };
 
-enum stage { STAGE_MERGE, STAGE_COMMIT, STAGE_SEARCH };
+enum stage { STAGE_MERGE, STAGE_COMMIT, STAGE_SEARCH, STAGE_SAMPLE };
 
 struct compaction {
     struct store *store;
     struct view *view;  /* The runs that become one, behind `above` newer ones. */
     unsigned above;     /* These stay: rows that they replace are left out. */
     bool without;       /* Rows that those replace are left out. */
-    struct merge merge; /* Of their rows. */
+    struct merge merge; /* Of their rows; with `without`, only of the newer runs' rows. */
     struct trim_walk trim;
+    struct dead_filter filter; /* With `without`. */
+    bool frees;                /* It was chosen for its dead rows. */
+    unsigned dead_percent;     /* The result of STAGE_SAMPLE. */
+    uint64_t room_bytes, written_bytes;
     struct split split;
     int64_t time_ms; /* Of the last entry. */
     bool begun;
@@ -107,14 +116,13 @@ static bool stays(const struct view *view, const struct run *run)
            run_file_bytes(run) >= BULK_BYTES_MIN << view->runs_count / BULK_COUNT;
 }
 
-/* Whether the run consists mostly of large rows, and erases or trims nothing in older runs. */
+/* Whether the run consists mostly of large rows. */
 static bool is_appended(const struct run *run)
 {
     const struct run_footer *facts = run_facts(run);
     uint64_t bytes = run_file_bytes(run);
     return run_holds(run) == RUN_OTHERS && bytes >= RUN_BYTES_MIN &&
-           bytes / LARGE_ROW_BYTES >= facts->rows_count &&
-           (facts->erased_ms == INT64_MAX || MUTANT(trims_deferred));
+           bytes / LARGE_ROW_BYTES >= facts->rows_count;
 }
 
 /* The number of runs, without bulk runs and those that are left unmerged on purpose. */
@@ -230,6 +238,7 @@ static int choose_stale(const struct store *store, uint64_t room_bytes, struct c
 /* Of the rows' sources. */
 static void merge_end(struct compaction *compaction)
 {
+    dead_close(&compaction->filter);
     merge_close(&compaction->merge);
     compaction->merge = (struct merge){0};
 }
@@ -263,12 +272,24 @@ static void view_choose(struct compaction *compaction, const struct choice *choi
     free(runs);
 }
 
+static void output_open(struct compaction *compaction)
+{
+    const struct view *view = compaction->view;
+    index_t from = UINT64_MAX, to = 0;
+    for (unsigned i = compaction->above; i < view->runs_count; i++) {
+        const struct run_footer *facts = run_facts(view->runs[i]);
+        if (facts->from < from) from = facts->from;
+        if (facts->to > to) to = facts->to;
+    }
+    split_open(&compaction->split, compaction->store, from, to);
+    compaction->stage = STAGE_MERGE;
+}
+
 /* choice: becomes one run. without: it is one, and what newer runs replace is left out. */
-static struct compaction *compaction_create(struct store *store, const struct choice *choice,
-                                            bool without)
+static struct compaction *compaction_prepare(struct store *store, const struct choice *choice,
+                                             bool without)
 {
     struct compaction *compaction = mem_zero(sizeof(*compaction));
-    index_t from = UINT64_MAX, to = 0;
     compaction->store = store;
     compaction->without = without;
     view_choose(compaction, choice);
@@ -279,17 +300,20 @@ static struct compaction *compaction_create(struct store *store, const struct ch
     const struct view *view = compaction->view;
     merge_init(&compaction->merge, view->runs_count);
     /* Earlier erasures were dealt with. */
-    compaction->merge.since = store->erasing.known.index;
-    for (unsigned i = 0; i < compaction->above; i++)
+    if (without) compaction->merge.since = store->erasing.known.index;
+    for (unsigned i = 0; i < (without ? compaction->above : view->runs_count); i++)
         merge_add_run(&compaction->merge, view->runs[i], false);
-    compaction->merge.since = 0;
-    for (unsigned i = compaction->above; i < view->runs_count; i++) {
-        const struct run_footer *facts = run_facts(view->runs[i]);
-        merge_add_run(&compaction->merge, view->runs[i], false);
-        if (facts->from < from) from = facts->from;
-        if (facts->to > to) to = facts->to;
-    }
-    split_open(&compaction->split, store, from, to);
+    compaction->filter = (struct dead_filter){.run = view->runs[compaction->above],
+                                              .newer = &compaction->merge,
+                                              .trim = &compaction->trim};
+    return compaction;
+}
+
+static struct compaction *compaction_create(struct store *store, const struct choice *choice,
+                                            bool without)
+{
+    struct compaction *compaction = compaction_prepare(store, choice, without);
+    output_open(compaction);
     return compaction;
 }
 
@@ -300,10 +324,6 @@ static struct compaction *search_create(struct store *store)
     compaction->stage = STAGE_SEARCH;
     compaction->view = store->view;
     view_ref(compaction->view);
-    if (erased_count_due(store) && !erased_due(store)) {
-        compaction->search = erased_count_open(store);
-        return compaction;
-    }
     compaction->search = erased_search_open(store->view, store->erasing.known.index,
                                             store->folder.manifest.facts.time_ms);
     const struct run *newest = store->view->runs[0];
@@ -332,6 +352,7 @@ static void compaction_end(struct store *store, int err)
 
 /* ---- worker ---- */
 
+/* These two return 1 if there are more rows. */
 static int rows_merge(struct compaction *compaction)
 {
     struct merge *merge = &compaction->merge;
@@ -341,14 +362,31 @@ static int rows_merge(struct compaction *compaction)
     compaction->begun = true;
     for (; err == 0 && merge->valid && bytes < STEP_BYTES; merge_next(merge)) {
         bytes += merge->row.key.len + merge->row.value.len;
-        bool trimmed = trim_drops(&compaction->trim, &merge->row);
-        if (merge->source >= compaction->above && !trimmed)
+        if (!trim_drops(&compaction->trim, &merge->row))
             err = split_add(&compaction->split, &merge->row);
     }
-    if (err == 0) err = merge->err;
-    if (err != 0) return err;
-    if (merge->valid) return split_sync(&compaction->split);
-    err = split_end(&compaction->split, compaction->time_ms);
+    return err != 0 ? err : merge->err != 0 ? merge->err : merge->valid;
+}
+
+static int rows_filter(struct compaction *compaction)
+{
+    struct row row;
+    bool live;
+    for (size_t bytes = 0; bytes < STEP_BYTES; bytes += row.key.len + row.value.len) {
+        int more = dead_next(&compaction->filter, &row, &live);
+        if (more <= 0) return more;
+        int err = live ? split_add(&compaction->split, &row) : 0;
+        if (err != 0) return err;
+        if (live) compaction->written_bytes += row.key.len + row.value.len;
+    }
+    return 1;
+}
+
+static int rows_write(struct compaction *compaction)
+{
+    int more = compaction->without ? rows_filter(compaction) : rows_merge(compaction);
+    if (more != 0) return more < 0 ? more : split_sync(&compaction->split);
+    int err = split_end(&compaction->split, compaction->time_ms);
     if (err == 0) compaction->stage = STAGE_COMMIT;
     return err;
 }
@@ -363,8 +401,11 @@ static void step_run(struct job *base)
         case STAGE_SEARCH:
             job->err = erased_search_step(compaction->search, STEP_BYTES, &job->searched);
             break;
+        case STAGE_SAMPLE:
+            job->err = dead_sample(&compaction->filter, &compaction->dead_percent);
+            break;
         case STAGE_MERGE:
-            job->err = rows_merge(compaction);
+            job->err = rows_write(compaction);
             break;
         case STAGE_COMMIT:
             job->err = manifest_write(store->env, store->folder.path, &job->manifest);
@@ -450,7 +491,6 @@ static void search_done(struct store *store, const struct compaction *compaction
 {
     const struct view *view = compaction->view;
     CHECK(store->merging.holders_count == 0);
-    if (erased_count_end(store, compaction->search)) return;
     store->merging.holders = mem_resize(store->merging.holders,
                                         view->runs_count * sizeof(store->merging.holders[0]) + 1);
     for (unsigned i = 0; i < view->runs_count; i++)
@@ -493,6 +533,21 @@ static void committed(struct store *store, const struct compact_job *job)
 
 static void step_begin(struct compaction *compaction);
 
+/* Rewrite the run if that is worth it. If the rest of it does not fit, other runs may make room. */
+static void sample_done(struct compaction *compaction)
+{
+    struct store *store = compaction->store;
+    uint64_t live_bytes =
+        run_file_bytes(compaction->filter.run) / 100 * (100 - compaction->dead_percent);
+    bool worth = compaction->dead_percent >= DEAD_PERCENT_MIN;
+    bool fits = live_bytes <= ROOMLESS_BYTES || live_bytes <= compaction->room_bytes;
+    if (worth && !fits && !store->merging.survey.due) dead_unknown(store);
+    if (worth && fits)
+        output_open(compaction);
+    else
+        compaction_end(store, 0);
+}
+
 static void step_done(struct job *base)
 {
     struct compact_job *job = CONTAINER_OF(base, struct compact_job, job);
@@ -504,6 +559,8 @@ static void step_done(struct job *base)
     if (job->searched && job->err == 0) search_done(store, compaction);
     if (job->stage == STAGE_COMMIT || job->searched || job->err != 0) {
         compaction_end(store, job->err);
+    } else if (job->stage == STAGE_SAMPLE) {
+        sample_done(compaction);
     } else if (compaction->stage == STAGE_COMMIT) {
         merge_end(compaction);
     } else if (compaction->steps_left > 0) {
@@ -554,8 +611,23 @@ static int begin_erased(struct store *store, uint64_t room_bytes)
         store->merging.holders_count--; /* Written again. */
         if (store->merging.holders_count == 0) erased_gone(store);
     }
-    if (!erased_due(store) && !erased_count_due(store)) return ERR_NOT_FOUND;
+    if (!erased_due(store)) return ERR_NOT_FOUND;
     store->merging.compaction = search_create(store);
+    return 0;
+}
+
+/* Dead rows go first, because the others may need their space. */
+static int begin_removal(struct store *store, uint64_t room_bytes)
+{
+    int place = erased_urgent(store) && room_bytes > 0 && !store->merging.no_room
+                    ? -1
+                    : dead_next_run(store);
+    if (place < 0) return begin_erased(store, room_bytes);
+    struct compaction *compaction = store->merging.compaction =
+        compaction_prepare(store, &(struct choice){1, {(unsigned)place}}, true);
+    compaction->stage = STAGE_SAMPLE;
+    compaction->frees = true;
+    compaction->room_bytes = room_bytes;
     return 0;
 }
 
@@ -578,7 +650,7 @@ static int begin_similar(struct store *store, uint64_t room_bytes)
 
 static bool erasure_waits(const struct store *store)
 {
-    return store->merging.holders_count > 0 || erased_due(store) || erased_count_due(store);
+    return store->merging.holders_count > 0 || erased_due(store) || dead_is_due(store);
 }
 
 /* An erasure pass can take hours. Runs must not pile up meanwhile, but neither may a store that
@@ -595,9 +667,9 @@ static bool merges_first(const struct store *store)
 static int begin(struct store *store, uint64_t room_bytes)
 {
     bool similar_first = merges_first(store);
-    int first = (similar_first ? begin_similar : begin_erased)(store, room_bytes);
+    int first = (similar_first ? begin_similar : begin_removal)(store, room_bytes);
     if (store->merging.compaction != NULL) return 0;
-    int second = (similar_first ? begin_erased : begin_similar)(store, room_bytes);
+    int second = (similar_first ? begin_removal : begin_similar)(store, room_bytes);
     return first == ERR_NO_SPACE || second == ERR_NO_SPACE ? ERR_NO_SPACE : 0;
 }
 
@@ -608,6 +680,7 @@ static bool begin_is_news(struct store *store, uint64_t room_bytes, bool may_era
     if (env_now_ms(store->env) < store->merging.after_ms) return false;
     bool before = store->merging.no_room;
     int err = (may_erase ? begin : begin_similar)(store, room_bytes);
+    if (store->merging.compaction != NULL && store->merging.compaction->frees) return false;
     store->merging.no_room = err == ERR_NO_SPACE || (before && !may_erase && erasure_waits(store));
     return store->merging.no_room && !before;
 }
@@ -619,7 +692,8 @@ static int compact(struct store *store, uint64_t room_bytes, bool may_erase)
     if (begin_is_news(store, room_bytes, may_erase)) return ERR_NO_SPACE;
     struct compaction *compaction = store->merging.compaction;
     if (compaction != NULL && !compaction->busy) {
-        if (room_bytes == 0)
+        if (room_bytes == 0 &&
+            !(compaction->frees && compaction->written_bytes <= 2 * ROOMLESS_BYTES))
             compaction_end(store, ERR_NO_SPACE);
         else if (!wanted(compaction))
             compaction_end(store, 0); /* They were replaced. */

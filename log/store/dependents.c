@@ -6,6 +6,7 @@
  * count that it relies on, because the cache may drop it before the entry is applied. */
 #include <stdlib.h>
 
+#include "log/base/pack.h"
 #include "log/store/apply_impl.h"
 
 /* ---- listing ---- */
@@ -71,27 +72,64 @@ const struct buf *dependents_find(struct change *c, seq_t ref)
 
 /* ---- counting ---- */
 
+enum {
+    CACHED_FROM = 16, /* Fewer dependents are listed again. */
+    SETS = 512,
+    WAYS = 16,
+};
+
+struct cached_count {
+    seq_t ref;
+    uint64_t priority; /* The lowest of a set is evicted first. */
+    struct dependents_count count;
+    size_t stream_len;
+    char stream[];
+};
+
+/* It is set-associative, and holds at most 1 MiB for chats. */
+struct count_cache {
+    uint64_t evicted_priority; /* That of the count that was evicted last. */
+    struct cached_count *sets[SETS][WAYS];
+};
+
+static struct cached_count **set_of(struct count_cache *cache, struct slice stream, seq_t ref)
+{
+    return cache->sets[hash64_seed(stream, ref) % SETS];
+}
+
 static struct cached_count *count_find(struct store *store, struct slice stream, seq_t ref)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(store->applier.counts); i++) {
-        struct cached_count *cached = &store->applier.counts[i];
-        if (cached->ref == ref &&
-            slice_equal((struct slice){cached->stream, cached->stream_len}, stream))
-            return cached;
-    }
+    if (store->applier.counts == NULL) return NULL;
+    struct cached_count **set = set_of(store->applier.counts, stream, ref);
+    for (size_t i = 0; i < WAYS && set[i] != NULL; i++)
+        if (set[i]->ref == ref &&
+            slice_equal((struct slice){set[i]->stream, set[i]->stream_len}, stream))
+            return set[i];
     return NULL;
 }
 
 /* Replace the count that is least worth keeping. */
 static struct cached_count *count_add(struct store *store, struct slice stream, seq_t ref)
 {
-    struct cached_count *counts = store->applier.counts, *least = counts;
-    for (size_t i = 1; i < ARRAY_COUNT(store->applier.counts); i++)
-        if (counts[i].priority < least->priority) least = &counts[i];
-    store->applier.evicted_priority = least->priority;
-    *least = (struct cached_count){.ref = ref, .stream_len = (uint8_t)stream.len};
-    memcpy(least->stream, stream.data, stream.len);
-    return least;
+    if (store->applier.counts == NULL) store->applier.counts = mem_zero(sizeof(struct count_cache));
+    struct cached_count **set = set_of(store->applier.counts, stream, ref), **least = set;
+    for (size_t i = 1; i < WAYS && *least != NULL; i++)
+        if (set[i] == NULL || set[i]->priority < (*least)->priority) least = &set[i];
+    if (*least != NULL) store->applier.counts->evicted_priority = (*least)->priority;
+    free(*least);
+    *least = mem_alloc(sizeof(**least) + stream.len);
+    **least = (struct cached_count){.ref = ref, .stream_len = stream.len};
+    memcpy((*least)->stream, stream.data, stream.len);
+    return *least;
+}
+
+void dependents_forget(struct store *store)
+{
+    for (size_t i = 0; store->applier.counts != NULL && i < SETS; i++)
+        for (size_t way = 0; way < WAYS; way++)
+            free(store->applier.counts->sets[i][way]);
+    free(store->applier.counts);
+    store->applier.counts = NULL;
 }
 
 struct dependents_count dependents_counted(struct store *store, struct slice stream, seq_t ref)
@@ -103,27 +141,27 @@ struct dependents_count dependents_counted(struct store *store, struct slice str
     return cached != NULL ? cached->count : (struct dependents_count){0};
 }
 
-static const struct dependents_count *count_dependents(struct change *c, seq_t ref)
+static struct dependents_count count_dependents(struct change *c, seq_t ref)
 {
     const struct buf *seqs = dependents_find(c, ref);
     struct cached_count *cached = count_find(c->store, c->txn->stream, ref);
-    if (cached == NULL) {
-        cached = count_add(c->store, c->txn->stream, ref);
-        cached->count = fetch_dependents(c->fetch, c->txn->stream, ref)->before;
-    }
-    struct dependents_count *count = &cached->count;
-    uint32_t before = count->all;
+    struct dependents_count count =
+        cached != NULL ? cached->count : fetch_dependents(c->fetch, c->txn->stream, ref)->before;
+    uint32_t before = count.all;
     for (size_t end = seqs->len; end > 0; end -= DEPENDENT_BYTES) {
         const uint8_t *one = seqs->data + end - DEPENDENT_BYTES;
-        if (get_u64(one) <= count->through) break;
+        if (get_u64(one) <= count.through) break;
         uint16_t kind = get_u16(one + sizeof(seq_t));
-        if (kind < COUNTED_KINDS) count->by_kind[kind]++;
-        count->all++;
+        if (kind < COUNTED_KINDS) count.by_kind[kind]++;
+        count.all++;
     }
-    c->work += (count->all - before) / 256;
-    count->through = c->head.last;
+    c->work += (count.all - before) / 256;
+    count.through = c->head.last;
+    if (count.all < CACHED_FROM) return count;
+    if (cached == NULL) cached = count_add(c->store, c->txn->stream, ref);
+    cached->count = count;
     /* As in GreedyDual, a count stays longer the more it would cost to rebuild. */
-    cached->priority = c->store->applier.evicted_priority + count->all + 1;
+    cached->priority = c->store->applier.counts->evicted_priority + count.all + 1;
     return count;
 }
 
@@ -140,9 +178,9 @@ static uint32_t count_kind(struct change *c, seq_t ref, uint16_t kind)
 
 bool dependent_fits(struct change *c, const struct txn_record *record)
 {
-    const struct dependents_count *count = count_dependents(c, record->ref);
-    if (c->txn->dependents_max == 0) return count->all < ERASE_DEPENDENTS_MAX;
-    uint32_t same_kind = record->kind < COUNTED_KINDS ? count->by_kind[record->kind]
+    const struct dependents_count count = count_dependents(c, record->ref);
+    if (c->txn->dependents_max == 0) return count.all < ERASE_DEPENDENTS_MAX;
+    uint32_t same_kind = record->kind < COUNTED_KINDS ? count.by_kind[record->kind]
                                                       : count_kind(c, record->ref, record->kind);
-    return count->all < DEPENDENTS_MAX && same_kind < c->txn->dependents_max;
+    return count.all < DEPENDENTS_MAX && same_kind < c->txn->dependents_max;
 }

@@ -10,8 +10,6 @@
  *
  * Cold history: the head also leads to the local rows of cold records, and to the rows of pieces
  * that were trimmed or recalled. The key of a piece that was rewritten counts as an erased payload.
- * When many records have moved, the search does not wait half a day, so that the disk shrinks at
- * once. After a restart or an install, the moves are counted from the rows of their pieces.
  *
  * Overlap: a repaired run reaches further than the run that it replaced, and an installed run may
  * start inside an older one. A payload can therefore be in several runs, also in one whose position
@@ -31,18 +29,14 @@ enum {
     ERASED_MS_MAX = 12 * 3600 * 1000, /* Half of what is promised; the log keeps them as well. */
     URGENT_MS = 18 * 3600 * 1000,     /* From this age on, erasure no longer yields to merges. */
     AHEAD_MS_MAX = 3600 * 1000,       /* Clocks may differ so much without anything being wrong. */
-    MOVED_SHARE = 8,       /* An early search may rewrite all runs, so it must free this share. */
-    MOVED_QUIET_MS = 5000, /* It waits until no more records have moved for this long. */
 };
 
 struct erased_search {
     struct view *view;
-    struct merge merge;  /* Of the rows written since the last search, where an older run is. */
-    int64_t *times_ms;   /* For each run: no record in it was written later. */
-    bool *holds;         /* Whether a run of the view has such a payload. */
-    bool rekeyed;        /* The current stream may have had a piece under several keys. */
-    index_t count_up_to; /* If not 0, the search only counts the moves up to this entry. */
-    uint64_t moved_bytes;
+    struct merge merge; /* Of the rows written since the last search, where an older run is. */
+    int64_t *times_ms;  /* For each run: no record in it was written later. */
+    bool *holds;        /* Whether a run of the view has such a payload. */
+    bool rekeyed;       /* The current stream may have had a piece under several keys. */
 };
 
 /* The time of a run's last entry when that of the next newer run is `newer_ms`. */
@@ -51,8 +45,7 @@ int64_t run_time_ms(const struct run *run, int64_t newer_ms)
     return run_facts(run)->time_ms < newer_ms ? run_facts(run)->time_ms : newer_ms;
 }
 
-/* Whether the run has erasures that no search has covered yet. */
-static bool has_new_erasures(const struct store *store, const struct run *run)
+bool erased_is_new(const struct store *store, const struct run *run)
 {
     return run_newest(run) > store->erasing.known.index && run_facts(run)->erased_ms != INT64_MAX;
 }
@@ -69,7 +62,7 @@ static int64_t erased_since(const struct store *store)
         time_ms = run_time_ms(run, time_ms);
         for (unsigned kind = 0; kind < 2; kind++) {
             if ((run_holds(run) & (kind == 0 ? RUN_BULK : RUN_OTHERS)) == 0) continue;
-            if (newer[kind] != NULL && has_new_erasures(store, newer[kind]))
+            if (newer[kind] != NULL && erased_is_new(store, newer[kind]))
                 since_ms = run_facts(run)->to <= run_facts(newer[kind])->from ? time_ms : INT64_MIN;
             newer[kind] = run;
         }
@@ -87,70 +80,8 @@ uint64_t erased_age_ms(const struct store *store)
                                    : ERASED_MS_MAX;
 }
 
-void erased_moved(struct store *store, index_t index, size_t bytes)
-{
-    store->erasing.moved_bytes += bytes;
-    store->erasing.moved_index = index;
-    store->erasing.moved_ms = env_now_ms(store->env);
-}
-
-void erased_uncounted(struct store *store)
-{
-    store->erasing.moved_bytes = 0;
-    store->erasing.uncounted_index = store->folder.manifest.facts.index;
-}
-
-/* A run that has a piece also has its stream's head, which sets erased_ms to INT64_MIN. */
-bool erased_count_due(const struct store *store)
-{
-    const struct erasing *erasing = &store->erasing;
-    if (erasing->uncounted_index <= erasing->known.index) return false;
-    if (store->cold.bucket == NULL) return false;
-    for (unsigned i = 0; i + 1 < store->view->runs_count; i++) {
-        const struct run *run = store->view->runs[i];
-        if (has_new_erasures(store, run) && run_facts(run)->erased_ms == INT64_MIN &&
-            run_facts(run)->from < erasing->uncounted_index)
-            return true;
-    }
-    return false;
-}
-
-struct erased_search *erased_count_open(struct store *store)
-{
-    struct erased_search *search = erased_search_open(store->view, store->erasing.known.index,
-                                                      store->folder.manifest.facts.time_ms);
-    search->count_up_to = store->erasing.uncounted_index;
-    store->erasing.uncounted_index = 0; /* If this fails, the regular search frees the space. */
-    return search;
-}
-
-bool erased_count_end(struct store *store, const struct erased_search *search)
-{
-    store->erasing.moved_bytes += search->moved_bytes;
-    return search->count_up_to != 0;
-}
-
-static bool moved_enough(const struct store *store)
-{
-    const struct erasing *erasing = &store->erasing;
-    uint64_t runs_bytes = 0;
-    if (erasing->moved_bytes == 0 || store->view->runs_count == 0) return false;
-    if (env_now_ms(store->env) < erasing->moved_ms + MOVED_QUIET_MS) return false;
-    for (unsigned i = 0; i < store->view->runs_count; i++)
-        if (run_holds(store->view->runs[i]) != RUN_BULK)
-            runs_bytes += run_file_bytes(store->view->runs[i]);
-    return erasing->moved_bytes >= runs_bytes / MOVED_SHARE;
-}
-
-bool store_wants_checkpoint(const struct store *store)
-{
-    return store->folder.manifest.facts.index < store->erasing.moved_index && moved_enough(store);
-}
-
 bool erased_due(const struct store *store)
 {
-    if (store->folder.manifest.facts.index >= store->erasing.moved_index && moved_enough(store))
-        return true;
     return erased_age_ms(store) >= ERASED_MS_MAX && !MUTANT(erased_stays);
 }
 
@@ -162,7 +93,7 @@ bool erased_urgent(const struct store *store)
 void erased_open(struct store *store)
 {
     store->erasing.known = store->folder.manifest.erased;
-    erased_uncounted(store);
+    dead_unknown(store);
 }
 
 void erased_upgrade(struct store *store)
@@ -181,8 +112,6 @@ void erased_upgrade(struct store *store)
 
 void erased_searches(struct store *store, struct erased_mark up_to)
 {
-    if (store->folder.manifest.facts.index >= store->erasing.moved_index)
-        store->erasing.moved_bytes = 0;
     store->erasing.searched_up_to = up_to;
     store->erasing.searched_up_to.exact = store->erasing.known.exact;
 }
@@ -401,15 +330,6 @@ static int lost_find(struct erased_search *search, struct slice key, const struc
     return 0;
 }
 
-/* Pieces that were only updated count too. At worst, that starts a search early. */
-static void move_count(struct erased_search *search, const struct row *row)
-{
-    struct cold_piece piece;
-    if (row->index <= search->count_up_to && row_key_piece_last(row->key) != 0 &&
-        cold_piece_get(row->value, &piece))
-        search->moved_bytes += piece.plain_bytes;
-}
-
 int erased_search_step(struct erased_search *search, size_t bytes_max, bool *over)
 {
     struct merge *merge = &search->merge;
@@ -420,10 +340,6 @@ int erased_search_step(struct erased_search *search, size_t bytes_max, bool *ove
     for (; err == 0 && merge->valid && bytes < bytes_max; merge_next(merge)) {
         int64_t written_ms = row_erased_ms(&merge->row);
         bytes += merge->row.key.len + merge->row.value.len;
-        if (search->count_up_to != 0) {
-            move_count(search, &merge->row);
-            continue;
-        }
         if (search->rekeyed && row_key_piece_last(merge->row.key) != 0)
             err = keys_find(search, &merge->row, &bytes);
         if (written_ms == INT64_MAX) continue;

@@ -392,8 +392,8 @@ static void expect_new_producers(struct naming *naming, unsigned first)
 static void name_keys(struct naming *naming, const struct txn *txn)
 {
     unsigned missed = naming->job->rows_count;
-    for (unsigned i = 0; i < txn->keys_count; i++)
-        name_row(naming, ROW_PRODUCER, txn->keys[i].producer);
+    for (unsigned i = 0; i < txn->keys.count; i++)
+        name_row(naming, ROW_PRODUCER, txn->keys.all[i].producer);
     expect_new_producers(naming, missed);
 }
 
@@ -429,7 +429,7 @@ static void name_step(struct naming *naming, const struct txn *txn, struct step 
             name_row(naming, ROW_HEAD, (struct slice){NULL, 0});
             if (txn->request.len != 0) name_request(naming, txn);
             if (txn->producer.len != 0) name_producer(naming, txn);
-            if (txn->keys_count > 0) name_keys(naming, txn);
+            if (txn->keys.count > 0) name_keys(naming, txn);
             break;
         case STEP_JUDGE_CHECK:
             name_check(naming, &txn->checks[step.i]);

@@ -106,6 +106,8 @@ void run_iter_open(struct run_iter *iter, struct run *run, struct slice key, boo
 /* The same among the rows written after index `since`. Blocks without any are not read. */
 void run_iter_open_since(struct run_iter *iter, struct run *run, struct slice key, bool keep,
                          index_t since);
+/* Stand at the first row of the block that lies at about this offset of the file. */
+void run_iter_open_at(struct run_iter *iter, struct run *run, uint64_t offset);
 void run_iter_next(struct run_iter *iter);
 /* Go on to the first row whose key is at least key, which is larger than that of the present row.
  * Costs less than opening anew, nothing mostly when it is near. */

@@ -380,8 +380,7 @@ void run_iter_open(struct run_iter *iter, struct run *run, struct slice key, boo
     run_iter_open_since(iter, run, key, keep, 0);
 }
 
-void run_iter_open_since(struct run_iter *iter, struct run *run, struct slice key, bool keep,
-                         index_t since)
+static void iter_init(struct run_iter *iter, struct run *run, bool keep, index_t since)
 {
     iter->run = run;
     iter->keep = keep;
@@ -391,7 +390,34 @@ void run_iter_open_since(struct run_iter *iter, struct run *run, struct slice ke
     iter->index_block = NULL;
     iter->block = NULL;
     rows_open(&iter->top, buf_bytes(&run->top));
+}
+
+void run_iter_open_since(struct run_iter *iter, struct run *run, struct slice key, bool keep,
+                         index_t since)
+{
+    iter_init(iter, run, keep, since);
     iter_settle(iter, key);
+}
+
+/* The next row of an index whose block ends after `offset`. An index block follows its blocks. */
+static bool link_find_at(struct run_iter *iter, struct rows_reader *rows, uint64_t offset,
+                         struct row *up)
+{
+    struct run_link link;
+    while (iter->err == 0 && rows_find(iter, rows, (struct slice){0}, up))
+        if (!run_link_get(up->value, &link) || link.offset + link.frame_bytes > offset) return true;
+    return false;
+}
+
+void run_iter_open_at(struct run_iter *iter, struct run *run, uint64_t offset)
+{
+    struct row up;
+    iter_init(iter, run, false, 0);
+    if (link_find_at(iter, &iter->top, offset, &up) &&
+        iter_descend(iter, &up, RUN_BLOCK_INDEX, &iter->index_block, &iter->index) &&
+        link_find_at(iter, &iter->index, offset, &up))
+        (void)iter_descend(iter, &up, RUN_BLOCK_ROWS, &iter->block, &iter->rows);
+    iter_settle(iter, (struct slice){0});
 }
 
 void run_iter_next(struct run_iter *iter)

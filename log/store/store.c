@@ -43,7 +43,7 @@ void store_replace(struct store *store, struct view *view, const struct manifest
     rowcache_clear(store->rows);
     folder_written(store, manifest);
     checkpoints_open(store);
-    erased_uncounted(store);
+    dead_unknown(store);
     compaction_retry(store); /* The damaged run that made it fail may be gone. */
     applier_open(store);
     applying_drop(store);
@@ -171,6 +171,7 @@ static void store_free(struct store *store)
     rowcache_destroy(store->rows);
     cache_leave(store->blocks);
     free(store->merging.holders);
+    dependents_forget(store);
     manifest_free(&store->folder.manifest);
     manifest_free(&store->checkpoints.frozen);
     recent_reset(&store->recent, 0);

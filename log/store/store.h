@@ -302,8 +302,8 @@ void store_evict(struct store *store);
 MUST_CHECK int store_compact(struct store *store, uint64_t room_bytes);
 /* The same, but it starts only plain merges, and leaves erasure that is due for later. */
 MUST_CHECK int store_merge(struct store *store, uint64_t room_bytes);
-/* Whether so many records have moved to the bucket that a checkpoint should be written soon: their
- * local rows are removed only after it. */
+/* Whether so many records have been trimmed or moved to the bucket that a checkpoint should be
+ * written soon: their rows are removed only after it. */
 bool store_wants_checkpoint(const struct store *store);
 enum store_compaction {
     STORE_IDLE,        /* Nothing is under way; a plain merge may be due. */

@@ -10,6 +10,7 @@
 #include "log/crypt/key_ledger.h"
 #include "log/env/job.h"
 #include "log/store/cold/loader.h"
+#include "log/store/dead.h"
 #include "log/store/manifest.h"
 #include "log/store/recent.h"
 #include "log/store/steps.h"
@@ -56,22 +57,15 @@ struct dependents_count {
     seq_t through;
     uint32_t all, by_kind[COUNTED_KINDS];
 };
-struct cached_count {
-    seq_t ref;
-    uint64_t priority; /* The lowest is evicted first. */
-    struct dependents_count count;
-    uint8_t stream_len;
-    char stream[STREAM_NAME_BYTES_MAX];
-};
+struct count_cache; /* dependents.c */
 
 /* apply.c */
 struct applier {
-    struct applying *entry;         /* That is applied in part; NULL: none is. */
-    uint64_t evicted_priority;      /* The priority of the count that was evicted last. */
-    struct cached_count counts[32]; /* The cache of dependents.c. */
-    index_t next_index;       /* Any other entry may follow an install, and empties that cache. */
-    uint64_t work;            /* As store_work tells. */
-    struct store_delta *pins; /* Pinned deltas that wait for an entry. delta.c writes this. */
+    struct applying *entry;     /* That is applied in part; NULL: none is. */
+    struct count_cache *counts; /* NULL until a record has many dependents. */
+    index_t next_index;         /* Any other entry may follow an install, and empties that cache. */
+    uint64_t work;              /* As store_work tells. */
+    struct store_delta *pins;   /* Pinned deltas that wait for an entry. delta.c writes this. */
     /* Kept between transactions, so that applying allocates little. */
     struct sha sha;
     struct buf scratch, header, value;
@@ -102,6 +96,7 @@ struct merging {
     bool settled;                  /* None is, with the runs there are. store.c resets it. */
     uint64_t *holders;             /* ids of runs with payloads of erased records. */
     unsigned holders_count;
+    struct dead_survey survey; /* dead.c writes it. */
     uint64_t count, bytes;
 };
 
@@ -111,10 +106,6 @@ struct erasing {
     struct erased_mark searched_up_to; /* Holds once all holders are written again. */
     uint64_t searched_ms;              /* When that was done last, */
     bool searched;                     /* if it was since the start. */
-    uint64_t moved_bytes;              /* The size of the records moved since that search. */
-    index_t moved_index;               /* The last entry that moved records to the bucket. */
-    uint64_t moved_ms;                 /* When that entry was applied. */
-    index_t uncounted_index;           /* moved_bytes lacks the moves up to this entry. */
 };
 
 /* Each part is written by the file that is named with it, and what stands here by store.c. */
@@ -195,6 +186,7 @@ struct dependents *fetch_dependents(const struct fetch_job *job, struct slice st
 
 /* dependents.c: return the record's cached count, or zeros. */
 struct dependents_count dependents_counted(struct store *store, struct slice stream, seq_t ref);
+void dependents_forget(struct store *store); /* Free the cache. */
 
 /* folder.c: read the manifest, or write the first one. On an error, *what names what failed. */
 MUST_CHECK int folder_open(struct store *store, const struct store_config *config,
@@ -240,16 +232,8 @@ void erased_upgrade(struct store *store);
 /* A search begins: what it finds will be all up to there. */
 void erased_searches(struct store *store, struct erased_mark up_to);
 void erased_gone(struct store *store); /* All that the last search found was dealt with. */
-/* Entry `index` moved records to the bucket. After many of them, the next search comes early. */
-void erased_moved(struct store *store, index_t index, size_t bytes);
-/* The state was loaded or installed, so the moves that it contains have not been counted. */
-void erased_uncounted(struct store *store);
-/* Whether those moves should be counted now. erased_count_open returns a search that only counts
- * them. erased_count_end adds its result, which may make a real search due. */
-bool erased_count_due(const struct store *store);
-struct erased_search *erased_count_open(struct store *store);
-/* Returns false, and changes nothing, for a real search. */
-bool erased_count_end(struct store *store, const struct erased_search *search);
+/* Whether the run has erasures or trims that no search has covered yet. */
+bool erased_is_new(const struct store *store, const struct run *run);
 /* Rows come from a node that had applied as far as facts: they may bring back payloads of what was
  * erased later. */
 void erased_returns(struct store *store, const struct store_facts *facts);

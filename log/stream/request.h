@@ -20,6 +20,7 @@ static inline void request_row_key(struct row_key *key, const struct txn *txn)
                  (struct slice){txn->request.data, REQUEST_ID_BYTES});
 }
 
+/* Encode and decode the row's value. Decoding returns false if it is malformed. */
 void request_row_put(struct buf *out, const struct request_row *row);
 MUST_CHECK bool request_row_get(struct slice value, struct request_row *out);
 

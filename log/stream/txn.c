@@ -50,7 +50,7 @@ static uint8_t options_of(const struct txn *txn)
 /* The first byte has no flag left for these fields, so a dependents_max of 0 announces them. */
 static bool is_extended(const struct txn *txn)
 {
-    return txn->forget_producers != 0 || txn->keys_count != 0 || options_of(txn) != 0;
+    return txn->forget_producers != 0 || txn->keys.count != 0 || options_of(txn) != 0;
 }
 
 /* ---- limits ---- */
@@ -135,8 +135,8 @@ static int cold_limits(const struct txn *txn)
 static int keys_limits(const struct txn *txn)
 {
     uint64_t records_count = 0;
-    for (unsigned i = 0; i < txn->keys_count; i++) {
-        const struct txn_key *key = &txn->keys[i];
+    for (unsigned i = 0; i < txn->keys.count; i++) {
+        const struct txn_key *key = &txn->keys.all[i];
         if (key->producer.len == 0 || key->records_count == 0) return ERR_INVAL;
         if (key->producer.len > PRODUCER_BYTES_MAX) return ERR_TOO_BIG;
         records_count += key->records_count;
@@ -164,7 +164,7 @@ static int txn_limits(const struct txn *txn)
         err = txn->erases[i] == 0 ? ERR_INVAL : 0;
     for (unsigned i = 0; i < txn->records_count && err == 0; i++)
         err = record_limits(&txn->records[i], txn->packed);
-    return err == 0 && txn->keys_count > 0 ? keys_limits(txn) : err;
+    return err == 0 && txn->keys.count > 0 ? keys_limits(txn) : err;
 }
 
 /* ---- encoding ---- */
@@ -256,7 +256,7 @@ int txn_encode(const struct txn *txn, struct buf *out)
         buf_varint(out, 0);
         buf_varint(out, txn->forget_producers);
         buf_u8(out, options_of(txn));
-        buf_varint(out, txn->keys_count);
+        buf_varint(out, txn->keys.count);
         buf_put(out, txn->request.data, txn->request.len);
     }
     if (numbers & TXN_BOUNDS) buf_varint(out, txn->dependents_max);
@@ -280,9 +280,9 @@ int txn_encode(const struct txn *txn, struct buf *out)
         buf_varint(out, txn->erases[i]);
     for (unsigned i = 0; i < txn->records_count; i++)
         record_part_encode(&txn->records[i], out);
-    for (unsigned i = 0; i < txn->keys_count; i++) {
-        buf_slice(out, txn->keys[i].producer);
-        buf_varint(out, txn->keys[i].records_count);
+    for (unsigned i = 0; i < txn->keys.count; i++) {
+        buf_slice(out, txn->keys.all[i].producer);
+        buf_varint(out, txn->keys.all[i].records_count);
     }
 
     if (out->len - len_before <= TXN_BYTES_MAX) return 0;
@@ -366,7 +366,7 @@ static uint64_t bounds_decode(struct reader *r, struct txn *txn)
         options = read_bounded(r, OPTIONS_ALL);
         txn->keep_digest = (options & OPTION_KEEP_DIGEST) != 0;
         txn->packed = (options & OPTION_PACKED) != 0;
-        txn->keys_count = (unsigned)read_bounded(r, TXN_PARTS_MAX);
+        txn->keys.count = (unsigned)read_bounded(r, TXN_PARTS_MAX);
         if (options & OPTION_REQUEST) txn->request = read_bytes(r, REQUEST_BYTES);
         if (options == 0 && !is_extended(txn)) r->failed = true;
         dependents_max = read_varint(r);
@@ -399,7 +399,7 @@ static int counts_decode(struct reader *r, struct txn *txn, unsigned *tags)
     txn->records_count = (unsigned)read_bounded(r, TXN_BYTES_MAX);
     *tags = (unsigned)read_bounded(r, TXN_BYTES_MAX);
     uint64_t parts = parts_count(txn);
-    if (r->failed || parts + *tags + txn->keys_count > reader_left(r)) return ERR_CORRUPT;
+    if (r->failed || parts + *tags + txn->keys.count > reader_left(r)) return ERR_CORRUPT;
     if (parts > TXN_PARTS_MAX || *tags > txn->records_count * tags_count_max(0)) return ERR_TOO_BIG;
     return 0;
 }
@@ -423,7 +423,7 @@ static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count,
     size_t erases_bytes = txn->erases_count * sizeof(seq_t);
     size_t records_bytes = txn->records_count * sizeof(struct txn_record);
     size_t tags_bytes = tags_count * sizeof(struct slice);
-    size_t keys_bytes = txn->keys_count * sizeof(struct txn_key);
+    size_t keys_bytes = txn->keys.count * sizeof(struct txn_key);
     char *at = room_take(room,
                          checks_bytes + sets_bytes + advances_bytes + erases_bytes + records_bytes +
                              tags_bytes + keys_bytes,
@@ -448,7 +448,7 @@ static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count,
     for (unsigned i = 0; i < txn->records_count; i++)
         record_part_decode(r, &records[i], &tags, &tags_left);
     if (tags_left != 0) r->failed = true;
-    for (unsigned i = 0; i < txn->keys_count; i++) {
+    for (unsigned i = 0; i < txn->keys.count; i++) {
         keys[i].producer = part_slice(r);
         keys[i].records_count = (unsigned)read_bounded(r, TXN_PARTS_MAX);
     }
@@ -458,7 +458,7 @@ static void parts_decode(struct reader *r, struct txn *txn, unsigned tags_count,
     txn->advances = advances;
     txn->erases = erases;
     txn->records = records;
-    txn->keys = keys;
+    txn->keys.all = keys;
 }
 
 int txn_decode(struct slice bytes, struct txn *out)
@@ -528,7 +528,7 @@ uint64_t txn_peek_rows(struct slice bytes)
     if (counts_decode(&r, &txn, &tags_count) != 0) return 0;
     if (txn.cold_kind != TXN_COLD_NONE) return 2 + COLD_PIECE_RECORDS;
     return 2 + parts_count(&txn) + txn.erases_count * (uint64_t)(TXN_ERASE_ROWS - 1) + tags_count +
-           txn.keys_count + (txn.request.len > 0);
+           txn.keys.count + (txn.request.len > 0);
 }
 
 bool txn_peek_cold(struct slice bytes)

@@ -130,6 +130,11 @@ struct txn_key {
     unsigned records_count;
 };
 
+struct txn_keys {
+    const struct txn_key *all;
+    unsigned count;
+};
+
 /* A request is an id, followed by a digest of what the caller asked for. */
 enum { REQUEST_ID_BYTES = 16, REQUEST_BYTES = REQUEST_ID_BYTES + 8 };
 
@@ -164,8 +169,7 @@ struct txn {
     /* log/FORMAT.md has the rules for these. */
     index_t forget_producers; /* Forget the producers that were last used up to this entry. */
     bool keep_digest;         /* Recognize a reused number even after its records are trimmed. */
-    const struct txn_key *keys;
-    unsigned keys_count;
+    struct txn_keys keys;
 
     /* Store the records in shared rows, which is several times cheaper. They
      * get an XXH3 checksum instead of a salt and a SHA-256 chain hash. They can be trimmed but not

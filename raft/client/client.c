@@ -36,7 +36,7 @@ void client_txn(struct client *client, struct client_txn *req)
                      (struct client_usage){.read_rows = txn->checks_count,
                                            .written_rows = txn->sets_count + txn->advances_count +
                                                            txn->erases_count * TXN_ERASE_ROWS +
-                                                           txn->records_count + txn->keys_count});
+                                                           txn->records_count + txn->keys.count});
     if (txn->producer.len > 0) lane_join(call, txn->stream, txn->producer, txn->n);
     call->lane.stream_hash = hash64(txn->stream) >> 16; /* The low bits choose the partition. */
     call->flow.bulk = bulk_is(txn->stream);

@@ -9,7 +9,8 @@ static bool is_healthy(const struct node *node, uint8_t number)
     uint64_t id = links_peer_id(node->member.links, number);
     int64_t wall_ms;
     uint8_t flags = 0;
-    return id != 0 && links_heard(node->member.links, id, &wall_ms, &flags) && flags == 0;
+    return id != 0 && links_heard(node->member.links, id, &wall_ms, &flags) &&
+           (flags & ~LINK_STATES_BUDGET) == 0;
 }
 
 /* Without preferred zones only the first replica counts: the second would get all partitions of a

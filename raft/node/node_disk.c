@@ -15,7 +15,9 @@ enum {
 
 uint8_t node_flags(const struct node *node)
 {
-    return (uint8_t)((node->disk.low ? LINK_STATE_LOW : 0) | timing_flags(&node->timing));
+    const struct node_disk *disk = &node->disk;
+    return (uint8_t)((disk->low ? LINK_STATE_LOW : 0) | (disk->scarce ? LINK_STATE_SCARCE : 0) |
+                     (disk->tight ? LINK_STATE_TIGHT : 0) | timing_flags(&node->timing));
 }
 
 /* Return the free disk space, less a reserve of two WAL files: the WAL preallocates one, and needs
@@ -264,8 +266,8 @@ static void low_tick(struct node *node)
     if (node->member.links != NULL) links_set_flags(node->member.links, node_flags(node));
 }
 
-/* Reject file uploads (log/base/bulk.h) well before the disk is full, to leave space for
- * messages. */
+/* Reject uploads and applications' records well before the disk is full, to leave space for
+ * messages. Reject those too while there is still space to delete something. */
 static void scarce_tick(struct node *node)
 {
     uint64_t now_ms = env_now_ms(node->env), spare_bytes = 0;
@@ -277,12 +279,16 @@ static void scarce_tick(struct node *node)
         spare_bytes += stats.runs_bytes / NODE_SPARE_SHARE;
     }
     spare_bytes += NODE_SPARE_FILES * node->config.wal_file_bytes;
-    bool scarce = node_disk_room(node) < spare_bytes;
-    if (scarce != node->disk.scarce)
-        diag_warn(
-            node->diag, "node",
-            scarce ? "disk space is low, rejecting file uploads" : "accepting file uploads again");
+    uint64_t room_bytes = node_disk_room(node);
+    bool scarce = room_bytes < spare_bytes, tight = room_bytes < node->config.wal_file_bytes / 2;
+    if (scarce == node->disk.scarce && tight == node->disk.tight) return;
+    diag_warn(node->diag, "node",
+              tight    ? "disk space is very low, keeping the rest for deletions"
+              : scarce ? "disk space is low, keeping the rest for messages"
+                       : "disk space is sufficient again");
     node->disk.scarce = scarce;
+    node->disk.tight = tight;
+    if (node->member.links != NULL) links_set_flags(node->member.links, node_flags(node));
 }
 
 /* Return the stopped replica that pins the oldest WAL file, or NULL. */

@@ -292,8 +292,8 @@ struct node_disk {
     unsigned repair_from; /* and from whom: a position in local.partners. */
     bool wal_low;         /* The WAL says that the disk is nearly full. */
     bool low;             /* It, or a checkpoint, does. */
-    bool scarce;          /* What is left is for messages: no files are taken, */
-    uint64_t scarce_ms;   /* as was found at this time. */
+    bool scarce, tight;   /* See LINK_STATES_BUDGET. */
+    uint64_t scarce_ms;   /* When those were last checked. */
     bool long_log;        /* The WAL is longer than checkpoints can follow. */
     bool rekeying;        /* The WAL has files under an old key, which checkpoints release. */
     bool pressed;         /* For that or another reason, writes wait. */

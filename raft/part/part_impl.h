@@ -33,17 +33,18 @@ struct leading {
     uint64_t handed_to, handed_ms; /* The last try to hand over: to which raft id, when. */
     bool low;                      /* This node's disk is full. */
     bool no_space;                 /* A majority is connected, none with room on its disks. */
-    index_t commit;                /* What was committed at the last tick, */
-    uint64_t commit_ms;            /* and when that moved last, or was all there is. */
-    struct gate_timing timing;     /* From part_set_timing. */
-    index_t lasts[2];              /* The log's end at two recent moments, the older one first, */
-    uint64_t last_ms;              /* and when the newer one was. */
-    enum gate_state logged_state;  /* What the election log was told last: the state, */
-    term_t logged_term;            /* the term, */
-    uint8_t logged_leader;         /* and the last leader's node; 0: none yet. */
-    uint64_t logged_successor;     /* The raft id that leadership was last offered to. */
-    uint64_t campaign_ms;          /* When this replica began to campaign, */
-    term_t campaign_term;          /* and for which term. */
+    uint8_t budget;            /* The LINK_STATES_BUDGET that every connected majority includes. */
+    index_t commit;            /* What was committed at the last tick, */
+    uint64_t commit_ms;        /* and when that moved last, or was all there is. */
+    struct gate_timing timing; /* From part_set_timing. */
+    index_t lasts[2];          /* The log's end at two recent moments, the older one first, */
+    uint64_t last_ms;          /* and when the newer one was. */
+    enum gate_state logged_state; /* What the election log was told last: the state, */
+    term_t logged_term;           /* the term, */
+    uint8_t logged_leader;        /* and the last leader's node; 0: none yet. */
+    uint64_t logged_successor;    /* The raft id that leadership was last offered to. */
+    uint64_t campaign_ms;         /* When this replica began to campaign, */
+    term_t campaign_term;         /* and for which term. */
 };
 
 void lead_changed(struct part *part);      /* The gate says so, or this replica stopped. */
@@ -56,6 +57,8 @@ void lead_confirmed(struct part *part);      /* A majority says that this node l
 void lead_tell(struct part *part);           /* To the observer, when it is news. */
 void lead_notify_again(struct part *part);   /* There is another observer. */
 bool lead_no_space(const struct part *part); /* Writes are refused: too many disks are full. */
+/* Whether the space that is left is kept for writes that matter more than this transaction. */
+bool lead_over_budget(const struct part *part, struct slice txn);
 bool lead_disk_low(const struct part *part); /* This node's is. */
 bool lead_told(const struct part *part);     /* This node leads, as was confirmed lately. */
 /* The raft ids of the voters' nodes; borrowed until the next turn. */

@@ -213,7 +213,7 @@ static uint64_t successor_find(const struct part *part, uint8_t refused)
         if (id == part->config.self || part->host.room(part->host.arg, id) == 0) continue;
         uint8_t flags = flags_of(part, id);
         if (was_tried(part, id) || (flags & refused) != 0) continue;
-        bool flagged = flags != 0;
+        bool flagged = (flags & ~LINK_STATES_BUDGET) != 0;
         bool further = gate_match(part->gate, id) > gate_match(part->gate, successor);
         if (successor != 0 && !(flagged == successor_flagged ? further : successor_flagged))
             continue;
@@ -326,7 +326,8 @@ static bool holds_up_majority(const struct part *part)
     unsigned ahead_count = 0;
     for (unsigned i = 0; i < leading->voters_count; i++) {
         uint64_t id = leading->voters[i];
-        if (flags_of(part, id) == 0 && gate_match(part->gate, id) > gate_commit(part->gate))
+        if ((flags_of(part, id) & ~LINK_STATES_BUDGET) == 0 &&
+            gate_match(part->gate, id) > gate_commit(part->gate))
             ahead_count++;
     }
     return ahead_count > leading->voters_count / 2;
@@ -367,6 +368,7 @@ static bool voter_behind(const struct part *part, uint64_t id, bool stuck)
  * stalled or lagging. */
 struct disks {
     unsigned connected_count, full_count, stalled_count, behind_count;
+    unsigned scarce_count, tight_count;
     uint8_t own; /* LINK_STATE_* of this node. */
 };
 
@@ -381,6 +383,8 @@ static struct disks disks_count(struct part *part)
         if (!self && part->host.room(part->host.arg, id) == 0) continue;
         uint8_t flags = flags_of(part, id);
         disks.connected_count++;
+        disks.scarce_count += (flags & LINK_STATE_SCARCE) != 0;
+        disks.tight_count += (flags & LINK_STATE_TIGHT) != 0;
         if (flags & LINK_STATE_LOW)
             disks.full_count++;
         else if (flags & LINK_STATE_STALLED)
@@ -411,6 +415,11 @@ void lead_tick(struct part *part)
     leading->low = (disks.own & LINK_STATE_LOW) != 0;
     leading->no_space =
         disks.full_count > 0 && disks.connected_count >= majority && healthy_count < majority;
+    leading->budget = 0;
+    if (disks.scarce_count > 0 && disks.connected_count - disks.scarce_count < majority)
+        leading->budget |= LINK_STATE_SCARCE;
+    if (disks.tight_count > 0 && disks.connected_count - disks.tight_count < majority)
+        leading->budget |= LINK_STATE_TIGHT;
     gate_need(part->gate, leading->no_space);
     /* Hand over leadership if our disk is full or stalled, and a majority can commit without us.
      * That majority may include a voter that is waiting for a snapshot. We cannot send the
@@ -434,6 +443,25 @@ void lead_tick(struct part *part)
 bool lead_no_space(const struct part *part)
 {
     return part->leading.no_space;
+}
+
+/* Messages and reactions. Queues, audit records and deletions have none of these flags. */
+static bool has_conversation(struct slice bytes)
+{
+    struct txn txn;
+    uint8_t flags = 0;
+    if (txn_decode(bytes, &txn) != 0) return false;
+    for (unsigned i = 0; i < txn.records_count && txn.erases_count == 0; i++)
+        flags |= txn.records[i].flags;
+    txn_free(&txn);
+    return (flags & (RECORD_COUNTED | RECORD_DEPENDENT | RECORD_LISTED)) != 0;
+}
+
+bool lead_over_budget(const struct part *part, struct slice txn)
+{
+    uint8_t budget = part->leading.budget;
+    return (budget != 0 && txn_peek_packed(txn)) ||
+           ((budget & LINK_STATE_TIGHT) && has_conversation(txn));
 }
 
 bool lead_disk_low(const struct part *part)

@@ -215,7 +215,7 @@ static int txn_refusal(const struct part *part, enum part_queue_kind kind, struc
     if (txn.len > TXN_BYTES_MAX) return ERR_TOO_BIG;
     if (part_role(part) != PART_LEADER)
         return part_leader_node(part) != 0 ? ERR_NOT_LEADER : ERR_NO_LEADER;
-    if (lead_no_space(part)) return ERR_NO_SPACE;
+    if (lead_no_space(part) || lead_over_budget(part, txn)) return ERR_NO_SPACE;
     if (part->proposals.bulk_bytes_max == 0 && kind == QUEUE_BULK) return ERR_NO_SPACE;
     return queue_is_full(&part->proposals, kind, txn) || log_is_full(part) ? ERR_BUSY : 0;
 }

@@ -24,6 +24,7 @@ const struct shared_setting SHARED_SETTINGS[] = {
     {"log-level", .flags = SHARED_LOGD},
     {"log-format", .flags = SHARED_LOGD | SHARED_RESTART},
     {"proxy", .flags = SHARED_CHATD | SHARED_LIST | SHARED_RESTART},
+    {"plain-http", .flags = SHARED_CHATD | SHARED_RESTART},
     {"idle-timeout", .flags = SHARED_CHATD | SHARED_RESTART},
     {"stop-delay", .flags = SHARED_CHATD},
     {"compression", .flags = SHARED_CHATD},

@@ -144,6 +144,11 @@ enum {
     /* It takes entries, but would be a slow leader. */
     LINK_STATE_SLOW = 4,   /* A recent sync took long. */
     LINK_STATE_BEHIND = 8, /* A replica has yet to apply much of its log. */
+    /* What is left of its disk is kept for chat, and then for deletions. It is healthy otherwise.
+     */
+    LINK_STATE_SCARCE = 16,
+    LINK_STATE_TIGHT = 32,
+    LINK_STATES_BUDGET = LINK_STATE_SCARCE | LINK_STATE_TIGHT,
 };
 
 void link_items_begin(const struct link_state *state, struct buf *out); /* Items follow. */

@@ -475,6 +475,7 @@ const PEOPLE = {
     'org.get': repeated('org.get'),
     'me.get': repeated('me.get'),
     'me.files': repeated('me.files'),
+    'chat.direct': repeated('chat.direct', (f, lane) => ({ to: pick(f.big.members, lane) })),
     'user.get': repeated('user.get', (f, lane) => ({ user: pick(f.big.members, lane) })),
     'user.batch': repeated('user.batch', (f) => ({ users: f.big.members.slice(0, 100) })),
     'user.find': repeated('user.find', { q: 'm', limit: 100 }),

@@ -82,8 +82,7 @@ static void emit_txns(void)
                               .forget_producers = 1,
                               .keep_digest = true,
                               .packed = true,
-                              .keys = &(struct txn_key){KEY, 1},
-                              .keys_count = 1};
+                              .keys = {&(struct txn_key){KEY, 1}, 1}};
     CHECK(txn_encode(&keyed, &out) == 0);
     emit("txn", NO_SELECTOR);
     outcome_encode(&OUTCOME, &out);

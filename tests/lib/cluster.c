@@ -223,6 +223,14 @@ void cluster_set_clock_forward(uint64_t ms)
     VIRTUAL.set_clock_forward(ms);
 }
 
+void cluster_skip_time(uint64_t ms)
+{
+    enum { PROBE_MS = 2100 };
+    CHECK(ms > PROBE_MS);
+    cluster_set_clock_forward(ms - PROBE_MS);
+    cluster_advance(PROBE_MS);
+}
+
 void cluster_hold_link(const struct cluster *cluster, unsigned j)
 {
     CHECK(virtual_is_on());

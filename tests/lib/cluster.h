@@ -62,6 +62,9 @@ void cluster_advance(int ms);
 void cluster_step(void);
 /* Move the wall clock of all programs. No time passes for their timers. */
 void cluster_set_clock_forward(uint64_t ms);
+/* The same, but the last 2 seconds really pass, so that the front-ends learn the cluster time.
+ * Until then, their writes miss their deadlines. */
+void cluster_skip_time(uint64_t ms);
 /* Delay everything that the store sends to front-end j, until the link is released. The
  * front-end's own requests still reach the store. */
 void cluster_hold_link(const struct cluster *cluster, unsigned j);

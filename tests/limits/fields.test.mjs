@@ -46,7 +46,7 @@ const VALUES = {
  * largest value may be refused, but not for the same reason as the next one. */
 const MAY_FAIL = [
     / (tok|id|from|position|next|iv|master_key)$/,
-    /^(keys\.secret proof|me\.passkey\.drop old|user\.login login|push\.set tz)$/,
+    /^(keys\.secret proof|me\.passkey\.drop old|user\.login login|push\.set tz|chat\.direct to)$/,
     /^keys\.\w+ (device\w*|one_time_keys|secrets|signed|users|type|messages)$/,
     /^(action|command|me\.password|me\.passkey\.new|me\.photo|admin\.set|chat\.role) /,
     /^org\.set (logo|channels)$/,
@@ -101,7 +101,8 @@ test('fields at their limit and beyond', async (t) => {
         if (op === 'stream.reset') fields.prefix = '';
         if (op === 'stream.renew') fields.lease = 0; // As an instance that stands by.
         delete fields.avatar; // It would need HTTPS.
-        fields[field] = (VALUES[field] ?? VALUES[type])(size, fields[field], cluster.url());
+        const special = op === 'chat.direct' ? undefined : VALUES[field];
+        fields[field] = (special ?? VALUES[type])(size, fields[field], cluster.url());
         const caller = op.startsWith('stream.') ? shop : alice;
         const connection = await (op === 'hello' ? caller.socket() : caller.connect());
         const refusal = await connection.ask(op, fields).then(

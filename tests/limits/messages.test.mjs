@@ -16,6 +16,7 @@ import {
 } from './setup.mjs';
 
 const PEOPLE = 20;
+const VOTERS = 200; // With 50 events each, they reach a message's limit.
 let cluster, people, author;
 
 async function connect() {
@@ -55,16 +56,18 @@ async function bytesRead(action) {
 }
 
 test('10,000 reactions stop only further reactions', async () => {
-    const c = await newChannel();
+    const c = await newGroup(author, { users: times(VOTERS, (i) => userId(i + 1)) });
+    const voters = await repeat(VOTERS, (i) => cluster.user(userId(i + 1)).connect());
     const older = await send(author, c);
     const b = { e: 'yes', padding: 'x'.repeat(32000) };
     await fromAll(c, 60, () => ({ k: 'react', re: older, b }));
     const re = await send(author, c);
     const count = async (e) => (await shown(c, re)).r.find(([emoji]) => emoji === e)?.slice(1);
     let sent = 0;
-    for (const total of [1000, 4096, 4097, 10000]) {
-        await fromAll(c, total - sent - 1, (i) => reaction(re, `rare ${sent + i}`));
-        await send(people[total % 7], c, reaction(re, 'yes'));
+    for (const total of [1001, 4096, 4097, 10000]) {
+        const voter = (i) => voters[(sent + i) % VOTERS];
+        await repeat(total - sent - 1, (i) => send(voter(i), c, reaction(re, `rare ${sent + i}`)));
+        await send(voter(total - sent - 1), c, reaction(re, 'yes'));
         await send(author, c, { k: 'edit', re, b: { text: `${total}` } });
         const { e, part } = await shown(c, re);
         assert.deepEqual([e.b.text, part], [`${total}`, undefined]);
@@ -75,25 +78,15 @@ test('10,000 reactions stop only further reactions', async () => {
         msg: /10000 reactions/,
     });
     await send(author, c, { k: 'pin', re, b: {} });
-    await send(people[1], c, reaction(re, 'yes', false));
+    assert.deepEqual(await count('yes'), [4, false]);
+    await send(voters.at(-1), c, reaction(re, 'yes', false));
     assert.deepEqual(await count('yes'), [3, false]);
-
-    // Others cannot use up the room for taking one back.
-    for (let round = 0; round < 11; round++) {
-        await fromAll(c, 909, () => reaction(re, 'never given', false));
-        assert.deepEqual(await count('yes'), [3, false]);
-    }
-    await assert.rejects(send(author, c, reaction(re, 'yes', false)), { t: 'BIG' });
-    const attempts = await Promise.allSettled(
-        times(5, () => send(people[2], c, reaction(re, 'yes', false))),
-    );
-    assert.equal(attempts.filter(({ value }) => value).length, 1);
-    assert.deepEqual(await count('yes'), [2, false]);
+    for (const voter of voters) voter.close();
 
     await restartFront(cluster);
     await connect();
     const { r, pin, part } = (await lastPage(c)).ev.at(-1);
-    assert.deepEqual([r[0], r.length, pin, part], [['yes', 2, false], 20, true, undefined]);
+    assert.deepEqual([r[0], r.length, pin, part], [['yes', 3, false], 20, true, undefined]);
     const copy = await send(author, c, { b: undefined, fwd: { c, s: re } });
     assert.equal((await shown(c, copy)).b.text, '10000');
 
@@ -107,6 +100,31 @@ test('10,000 reactions stop only further reactions', async () => {
     await restartFront(cluster);
     await connect();
     await send(author, c, reaction(older, 'yes', false));
+});
+
+test('a repeated vote changes nothing, and nobody can use up the votes of others', async () => {
+    const c = await newChannel();
+    const [one, two] = ['1\ufe0f\u20e3', '2\ufe0f\u20e3'];
+    const text = `Lunch?\n${one} Pizza\n${two} Soup`;
+    await assert.rejects(send(author, c, { b: { poll: true, text: `${text}\nSalad` } }), {
+        t: 'FIELD',
+    });
+    const re = await send(author, c, { b: { poll: true, text } });
+    const vote = (who, e, on) => send(people[who], c, reaction(re, e, on));
+    const poll = () => author.ask('poll.get', { c, s: re });
+    const first = await vote(1, one);
+    assert.deepEqual(new Set(await repeat(500, () => vote(1, one))), new Set([first]));
+    await vote(1, two);
+    await vote(1, one);
+    assert.deepEqual(await poll(), { votes: { [userId(1)]: 1 }, head: first + 2 });
+    await Promise.all([vote(1, one, false), vote(1, one)]);
+    assert.equal((await poll()).votes[userId(1)], 1);
+
+    const flood = repeat(3000, (i) => vote(2, `emoji ${i}`));
+    await assert.rejects(flood, { t: 'BIG', msg: /at most 50 times/ });
+    await vote(3, two);
+    await vote(3, '7\ufe0f\u20e3'); // The poll has no such option.
+    assert.equal((await poll()).votes[userId(3)], 2);
 });
 
 test('a message takes 1,000 edits and 1,000 pins, and can then be unpinned', async () => {

@@ -190,16 +190,44 @@ Test(compact, appended_runs_are_merged_only_to_bound_their_number)
     expect_whole(&rig);
 }
 
-Test(compact, trimmed_appends_are_merged_as_usual)
+/* Do what a node does within a minute, and return the size of the runs. */
+static uint64_t bytes_a_minute_later(uint64_t room_bytes)
 {
     struct store_stats stats;
+    world_run_for(world, 60 * 1000 * 1000);
+    if (store_wants_checkpoint(rig.store)) checkpoint(&rig);
+    for (unsigned i = 0; i < 200; i++, world_run_for(world, 10000))
+        (void)!store_compact(rig.store, room_bytes);
+    store_stats(rig.store, &stats);
+    return stats.runs_bytes;
+}
+
+static void trim_before(seq_t first)
+{
+    struct txn trim = {.stream = slice_str("s"), .trim = first};
+    cr_assert_eq(rig_txn(&rig, &trim, env_wall_ms(rig.env)).status, 0);
+}
+
+Test(compact, trimmed_appends_leave_the_disk_within_a_minute)
+{
     for (seq_t i = 1; i <= 20; i++) {
         append_batches();
-        struct txn trim = {.stream = slice_str("s"), .trim = i * BATCHES};
-        cr_assert_eq(rig_txn(&rig, &trim, env_wall_ms(rig.env)).status, 0);
-        store_stats(rig.store, &stats);
-        cr_assert_lt(stats.runs_bytes, 8 * APPENDED_BYTES, "trimmed records pile up");
+        trim_before(i * BATCHES);
+        cr_assert_lt(bytes_a_minute_later(UINT64_MAX), APPENDED_BYTES, "trimmed records pile up");
     }
+    cr_expect_lt(compacted_bytes(), 2 * APPENDED_BYTES, "live records were copied too often");
+}
+
+Test(compact, only_runs_that_are_a_third_dead_are_rewritten_even_without_room)
+{
+    for (unsigned i = 0; i < 4; i++)
+        append_batches();
+    trim_before(BATCHES / 6);
+    cr_expect_geq(bytes_a_minute_later(0), 4 * APPENDED_BYTES);
+    cr_expect_eq(compacted_bytes(), 0);
+    trim_before(5 * BATCHES / 2);
+    cr_expect_lt(bytes_a_minute_later(0), 7 * APPENDED_BYTES / 4);
+    cr_expect_lt(compacted_bytes(), APPENDED_BYTES);
 }
 
 Test(compact, unmerged_appends_leave_the_disk_within_half_a_day_of_a_trim)
@@ -360,7 +388,9 @@ Test(compact, need_grows_with_runs_then_erasure_then_work_under_way)
 Test(compact, an_erased_payload_without_room_is_told)
 {
     struct store_stats stats;
-    append_runs(&rig, 1, 2000);
+    append(&rig, (struct slice){noise, 2000});
+    append(&rig, (struct slice){noise + 2000, 20000}); /* A mostly dead run would need no room. */
+    checkpoint(&rig);
     world_run_for(world, 1000 * 1000);
     append_runs(&rig, 1, 100);
     erase(&rig, 1);

@@ -512,20 +512,20 @@ static void use_number(struct model *model, struct model_stream *s, const struct
 /* Key i as a transaction of its own. */
 static struct txn key_txn(const struct txn *txn, unsigned i)
 {
-    struct txn one = {.producer = txn->keys[i].producer,
+    struct txn one = {.producer = txn->keys.all[i].producer,
                       .n = 1,
                       .keep_digest = true,
                       .records = txn->records,
-                      .records_count = txn->keys[i].records_count};
+                      .records_count = txn->keys.all[i].records_count};
     for (unsigned k = 0; k < i; k++)
-        one.records += txn->keys[k].records_count;
+        one.records += txn->keys.all[k].records_count;
     return one;
 }
 
 /* The outcome if a key has been used; false if none has. */
 static bool keys_answer(struct model_stream *s, const struct txn *txn, struct outcome *out)
 {
-    for (unsigned i = 0; i < txn->keys_count; i++) {
+    for (unsigned i = 0; i < txn->keys.count; i++) {
         struct txn one = key_txn(txn, i);
         struct outcome then = {0};
         if (!number_answers(s, &one, &then) || then.first == 0) break;
@@ -534,10 +534,10 @@ static bool keys_answer(struct model_stream *s, const struct txn *txn, struct ou
         then.last_n = 0;
         *out = then;
     }
-    for (unsigned i = 0; i < txn->keys_count && !out->duplicate; i++) {
-        bool used = producer_of(s, txn->keys[i].producer)->count > 0;
+    for (unsigned i = 0; i < txn->keys.count && !out->duplicate; i++) {
+        bool used = producer_of(s, txn->keys.all[i].producer)->count > 0;
         for (unsigned k = 0; k < i; k++)
-            used |= slice_equal(txn->keys[k].producer, txn->keys[i].producer);
+            used |= slice_equal(txn->keys.all[k].producer, txn->keys.all[i].producer);
         if (!used) continue;
         out->status = ERR_EXISTS;
         out->failed = (uint16_t)i;
@@ -578,7 +578,7 @@ struct outcome model_txn(struct model *model, const struct txn *txn, index_t ind
         out.ordinal = s->head.ordinal;
         memcpy(out.chain, s->head.chain, SHA_BYTES);
     }
-    for (unsigned i = 0; i < txn->keys_count && out.status == 0; i++) {
+    for (unsigned i = 0; i < txn->keys.count && out.status == 0; i++) {
         struct txn one = key_txn(txn, i);
         struct outcome part = out;
         part.first += (seq_t)(one.records - txn->records);

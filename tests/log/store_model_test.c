@@ -133,10 +133,10 @@ static void draw_records(struct play *p, struct parts *t, const struct model_str
 
 static void draw_keys(struct play *p, struct parts *t)
 {
-    t->txn.keys = t->keys;
+    t->txn.keys.all = t->keys;
     for (unsigned left = t->txn.records_count, count; left > 0; left -= count) {
         count = draw(p, 4) ? 1 : left;
-        t->keys[t->txn.keys_count++] = (struct txn_key){name(p, "p", 8), count};
+        t->keys[t->txn.keys.count++] = (struct txn_key){name(p, "p", 8), count};
     }
 }
 

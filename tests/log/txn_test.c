@@ -143,8 +143,7 @@ Test(txn, keys_must_cover_exactly_the_records)
 {
     const struct txn_record three[3] = {0};
     struct txn_key keys[] = {{{"a", 1}, 1}, {{"b", 1}, 0}};
-    struct txn txn = {
-        .stream = {"s", 1}, .records = three, .records_count = 3, .keys = keys, .keys_count = 2};
+    struct txn txn = {.stream = {"s", 1}, .records = three, .records_count = 3, .keys = {keys, 2}};
     for (; keys[1].records_count <= 3; keys[1].records_count++)
         cr_expect_eq(txn_encode(&txn, &buf), keys[1].records_count == 2 ? 0 : ERR_INVAL);
     buf.data[buf.len - 1]++;

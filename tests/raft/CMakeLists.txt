@@ -87,6 +87,9 @@ parley_test(grid_fence_test simulation parley_sim_grid
 parley_test(grid_past_test simulation parley_sim_grid
   grid_past_test.c
   grid_rig.c)
+parley_test(grid_budget_test simulation parley_sim_grid
+  grid_budget_test.c
+  grid_rig.c)
 parley_test(grid_full_test compute parley_sim_grid
   grid_full_test.c
   grid_rig.c)

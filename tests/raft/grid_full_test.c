@@ -381,6 +381,9 @@ Test(grid_full, a_node_that_catches_up_beside_a_full_one_refuses_writes)
     writer.until = 1000;
     writer_send();
     writer_wait();
+    /* Messages alone would not fill a disk that the majority needs: the budget refuses them. */
+    disk_room(lower, 1);
+    part_checkpoint(grid_part(&grid, lower, part_of_writer()));
     fill(lower);
     world_run_for(grid.world, 11 * (uint64_t)SECOND_US); /* What was open ended by now. */
     cr_assert_eq(writer.last_err, ERR_NO_SPACE);

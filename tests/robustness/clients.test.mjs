@@ -85,7 +85,8 @@ test('the chat list shows each event: live, from the cache and from the server',
     await inBatches(lanes, (lane) => lane.finish());
     assert.deepEqual(failures, []);
     const refused = lanes.filter(({ accepted }) => accepted === 0).map(({ name }) => name);
-    assert.deepEqual(refused, ['react: b'], 'the server refuses all values of these fields');
+    const checked = ['poll: b.text', 'react: b'];
+    assert.deepEqual(refused, checked, 'the server refuses all values of these fields');
     const accepted = lanes.reduce((sum, lane) => sum + lane.accepted, 0);
     t.diagnostic(
         `${lanes.length} fields, ${Object.keys(VALUES).length} values, ${accepted} accepted`,

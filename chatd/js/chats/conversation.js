@@ -618,7 +618,7 @@ export class Conversation {
             // A void reveals whether an earlier attempt was stored.
             const withheld = outside && !this.outbox.encrypted && (item.trying ?? item).k !== 'void';
             const send = { c: this.c, ...this.outbox.fieldsOf(withheld ? { ...item, probed: true } : item) };
-            if (send.k === 'msg') Object.assign(send, this.client.mentions.sendFields);
+            if (send.k === 'msg') send.keep_unread = true; // This is not the default on 0.5.
             const reply = await this.client.session.request('send', send);
             // The user has just been added, or another message has this number. Sending the message
             // again under a new number could put it behind later ones, so the user decides.

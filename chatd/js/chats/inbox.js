@@ -51,9 +51,8 @@ export class Inbox {
         this.doubted.clear();
     }
 
-    /* An event that came by itself, before the inbox tells of it. True: the list is another.
-     * `reads`: the user's own message marks the earlier ones as read. */
-    event(ev, { mine = false, mentioned = false, reads = true }) {
+    /* An event that came by itself, before the inbox tells of it. True: the list is another. */
+    event(ev, { mine = false, mentioned = false }) {
         const row = this.rows.get(ev.c);
         if (!row || ev.s <= row.head) return false;
         row.head = ev.s;
@@ -62,14 +61,10 @@ export class Inbox {
         // goes for an imported message.
         if (ev.k === 'msg' && !ev.th && !ev.at) {
             row.hide = false;
-            if (mine && !reads) return true;
-            if (mine) row.unseen = false;
-            if (mine) delete row.thread_unread;
-            if (mine) delete row.uncounted;
-            row.unread = mine ? 0 : (row.unread ?? 0) + 1;
-            row.ment = mine ? 0 : (row.ment ?? 0) + Number(mentioned);
-            // Writing in the channel reads it, but not its threads: the inbox reports what is left.
-            if (row.mentions !== undefined && !mine) row.mentions += Number(mentioned);
+            if (mine) return true;
+            row.unread = (row.unread ?? 0) + 1;
+            row.ment = (row.ment ?? 0) + Number(mentioned);
+            if (row.mentions !== undefined) row.mentions += Number(mentioned);
         }
         return true;
     }

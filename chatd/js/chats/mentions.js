@@ -18,14 +18,13 @@ const othersIn = ({ head, read = 0, unread = 0, thread_unread: replies = 0 }) =>
     head - read - unread + replies;
 
 export class Mentions {
-    /** Whether views report what they show. Otherwise, sending reads all earlier messages. */
+    /** Whether views report what they show. */
     tracking = false;
     /** @type {Map<string, number>} By chat: the `from` that is about to be sent. */
     #from = new Map();
     /** @type {Set<{c: string, th: number, unread: number[], read: number[]}>} Not in the inbox yet. */
     #requests = new Set();
     #searching = false;
-    #keepsUnread = false; // See borrow().
     /** @type {import('./keywords.js').Keywords | undefined} */
     keywords;
     /** A reply that the user has marked as unread. The main chat does not read it. */
@@ -34,16 +33,6 @@ export class Mentions {
     /** @param {import('../client.js').Client} client */
     constructor(client) {
         this.client = client;
-    }
-
-    /** The fields with which `send` and `call.join` leave earlier messages unread. */
-    get sendFields() {
-        return this.tracking || this.#keepsUnread ? { keep_unread: true } : {};
-    }
-
-    /** Makes a client that has no views send as another one does. @param {Mentions} other */
-    borrow({ tracking }) {
-        this.#keepsUnread = tracking;
     }
 
     /** From now on, messages with one of the user's keywords count as mentions. */

@@ -7,6 +7,7 @@
  * whether the cause is a deactivated account.
  * The known front-ends are the page's own, those in each hello's `alt`, and those saved earlier. */
 
+import { FIRST_EPOCH } from './epochs.js';
 import { Refusal, Wire } from './wire.js';
 import { Writes } from './writes.js';
 
@@ -48,6 +49,7 @@ export class Session {
         this.url = own;
         this.wire = null;
         this.writes = new Writes();
+        this.epoch = FIRST_EPOCH; // That of the connection.
         this.timer = 0;
     }
 
@@ -79,12 +81,14 @@ export class Session {
         return this.state === 'online';
     }
 
+    /* The client drops its positions when a hello reports a restore, so those that it sends are
+     * from this epoch. With `options.foreign`, the fields are a program's, and are sent as they are. */
     async request(op, fields, options = {}) {
         this.on.check?.(op, fields);
         if (!this.online) throw new Refusal({ msg: 'not connected' });
         this.askedAt = performance.now();
         try {
-            const reply = await this.writes.request(this.wire, op, fields, options);
+            const reply = await this.writes.request(this.wire, op, options.foreign ? fields : this.inEpoch(fields), options);
             this.refused = false;
             const valid = this.on.validate?.(op, reply) ?? reply;
             return this.on.reply?.(op, fields, valid, options) ?? valid;
@@ -109,7 +113,11 @@ export class Session {
     }
 
     tell(op, fields) {
-        if (this.online) this.wire.tell(op, fields);
+        if (this.online) this.wire.tell(op, this.inEpoch(fields));
+    }
+
+    inEpoch(fields) {
+        return this.epoch === FIRST_EPOCH ? fields : { if_epoch: this.epoch, ...fields };
     }
 
     /* Switches to a newer token for the same user. */
@@ -185,6 +193,7 @@ export class Session {
         this.tries = 0;
         this.refused = false;
         this.writes.setClock(reply.now);
+        this.epoch = reply.epoch ?? FIRST_EPOCH;
         this.backMs = reply.back_ms ?? this.backMs;
         this.remember(reply.alt ?? []);
         try {

@@ -49,7 +49,10 @@ export class Writes {
      * @param {{arrived?: Function, call?: Call}} options
      */
     request(wire, op, fields, { arrived, call }) {
-        if (op !== 'send' && !IDENTIFIED.has(op)) return wire.request(op, fields, arrived);
+        const onlyReads =
+            op === 'me.prefs' && Object.keys(fields ?? {}).every((name) => name === 'if_epoch');
+        if (op !== 'send' && (onlyReads || !IDENTIFIED.has(op)))
+            return wire.request(op, fields, arrived);
         if (call) return this.#attempt(wire, op, fields, call);
         // A `send` is recognized by its number or key.
         if (op === 'send') return this.#attempt(wire, op, fields, new Call());

@@ -215,12 +215,11 @@ export class BotEncryption {
      * @param {AbortSignal} [signal]
      */
     async send(c, send, id, epoch, signal) {
-        const checkEpoch = () => this.parley.checkEpoch({ c, ...send }, epoch);
+        const checkEpoch = () => this.parley.checkEpoch(send, epoch);
         try {
             const retryCold = send.k === 'msg';
-            return await this.parley.insist('send', { c, ...send }, retryCold, signal, () =>
-                this.check(c, signal).then(checkEpoch),
-            );
+            const how = { prepare: () => this.check(c, signal).then(checkEpoch), foreign: true };
+            return await this.parley.insist('send', { c, ...send }, retryCold, signal, how);
         } catch (/** @type {any} */ refusal) {
             if (refusal.t !== 'ENCRYPTED' || !isEncryptedKind(send.k)) throw refusal;
         }

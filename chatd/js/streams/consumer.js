@@ -1,36 +1,56 @@
-/* consumer.js -- commits the handled records: after each page, every second, and when the loop ends.
+/* consumer.js -- one instance of a consumer. It holds a lease on its streams, and commits the handled
+ * records: after each page, every second, and when the loop ends.
  *
  * A generator cannot tell `break` from an exception. So a record counts as handled only once the
  * program requests the next one, or calls done(). */
 
 import { randomId } from '../base/ids.js';
 import { PAUSE_FIRST_MS } from '../connection/link.js';
-import { isRestore } from './epochs.js';
-import { followPages, poll } from './pages.js';
+import { gapOf, poll } from './pages.js';
 import { doneRecords, feedPosition } from './record.js';
 
+/** @import { OnGap } from './pages.js' */
 /** @import { StreamRecord } from './record.js' */
 /** @import { Streams } from './streams.js' */
 /** @typedef {(op: string, fields: object) => Promise<any>} Call */
 
+/**
+ * @typedef {object} Settings
+ * @property {boolean} [exclusive] - it is the only instance, so it takes the stream from any other
+ * @property {Record<string, number>} [start] - `from` and `epoch` of a new consumer of one stream
+ * @property {number} [leaseMs]
+ * @property {number} [limit] - records per page
+ * @property {boolean} [skipTrimmed]
+ * @property {OnGap} [onGap]
+ * @property {AbortSignal} [signal]
+ */
+
 const SAVE_EVERY_MS = 1000;
-const CONSUME_WAIT_MS = 1000;
-const STUCK_MS = 300000; // An instance that spends this long on one record loses its streams.
+const SHARED_LEASE_MS = 3000;
+const EXCLUSIVE_LEASE_MS = 30000; // Nobody waits for it, and an idle instance renews it rarely.
+const STUCK_MS = 300000; // An instance that spends this long on one record stops renewing.
 
 /** @param {{consumers: {name: string, seq: number}[]}} info @param {string} consumer */
-export const savedPosition = ({ consumers }, consumer) =>
-    consumers.find(({ name }) => name === consumer)?.seq ?? 0;
+export const findConsumer = ({ consumers }, consumer) =>
+    consumers.find(({ name }) => name === consumer);
 
-class Consumer {
+export class Consumer {
     /** The program is working on it. @type {StreamRecord | null} */
     current = null;
-    /** @type {StreamRecord | null} */
+    /** In the current page. @type {StreamRecord | null} */
     handled = null;
-    fenced = false; // A commit was refused, so the consumer must resume at its stored position.
+    /** In any page. @type {StreamRecord | null} */
+    latest = null;
+    /** @type {any} */
+    page = null;
+    fenced = true; // It has no lease, so it must resume at the stored position.
+    /** The last position that was sent under this page's lease. @type {string | null} */
+    reported = null;
     stopped = false;
-    savedAt = 0; // When the last commit or page was requested.
-    /** The error of a background commit that found a restore. @type {unknown} */
-    restored = null;
+    rebalance = false; // The server wants to move streams, which it does only between pages.
+    cutShort = false;
+    savedAt = 0; // When the last successful request was sent.
+    renewUntil = 0;
     /** @type {Promise<unknown>} */
     queue = Promise.resolve();
     /** @type {any} */
@@ -39,45 +59,111 @@ class Consumer {
     /**
      * @param {Streams} link
      * @param {{consumer: string, stream?: string, prefix?: string}} target
-     * @param {AbortSignal} [signal]
+     * @param {Settings} settings
      */
-    constructor(link, target, signal) {
+    constructor(link, target, settings) {
+        const { exclusive, leaseMs = exclusive ? EXCLUSIVE_LEASE_MS : SHARED_LEASE_MS } = settings;
         this.link = link;
-        this.target = target;
-        this.signal = signal;
+        this.target = { ...target, instance: randomId(), lease_ms: leaseMs };
+        this.settings = settings;
         /** @type {Call} */
-        this.call = (op, fields) => link.call(op, fields, signal);
+        this.call = (op, fields) => link.call(op, fields, settings.signal);
     }
 
-    get lastHandled() {
-        return this.current && doneRecords.has(this.current) ? this.current : this.handled;
+    /** After the last record that counts as handled, or null. */
+    get position() {
+        const record = this.current && doneRecords.has(this.current) ? this.current : this.handled;
+        return record && feedPosition(this.page.partial, record);
     }
 
     /** The program no longer works on the current record. @param {boolean} wantsNext */
     release(wantsNext) {
-        this.handled = wantsNext ? this.current : this.lastHandled;
+        if (this.current && (wantsNext || doneRecords.has(this.current)))
+            this.latest = this.handled = this.current;
         this.current = null;
     }
 
-    /**
-     * Requests that commit must not overlap.
-     * @template T
-     * @param {() => Promise<T>} step
-     */
-    inTurn(step) {
-        const result = this.queue.then(step);
-        this.queue = result.catch(() => {});
-        return result;
+    async *pages() {
+        const { stream, consumer } = this.target;
+        const { exclusive, start = {}, signal } = this.settings;
+        const isNew =
+            start.from > 0 && !findConsumer(await this.call('stream.info', { stream }), consumer);
+        /** @type {object} */
+        let joining = { take_over: exclusive, ...(isNew ? start : {}) };
+        for (;;) {
+            const gap = await this.inTurn(() => this.consume(joining));
+            if (this.page?.lease) joining = {};
+            if (gap) await this.pass(gap);
+            else if (this.fenced) await this.link.pause(PAUSE_FIRST_MS, signal);
+            else yield this.page;
+        }
     }
 
-    /** @this {SoleConsumer | SharedConsumer} */
+    /** Commits, and gets the next page. Returns the error if that is a gap. @param {object} joining */
+    async consume(joining) {
+        const { limit, skipTrimmed, signal } = this.settings;
+        this.renewUntil = 0;
+        if (this.fenced) await this.renew(this.call, false);
+        await this.checkHistory(this.latest);
+        const position = this.cutShort ? this.position : this.page?.position;
+        const progress = this.fenced ? {} : { lease: this.page.lease, position };
+        const fields = { ...joining, ...progress, limit, skip_trimmed: skipTrimmed };
+        let page, gap;
+        try {
+            /** @type {Call} */
+            const call = (op, all) => poll(this.link, op, all, signal);
+            page = await this.request(call, 'stream.consume', fields);
+        } catch (/** @type {any} */ error) {
+            if (error.t !== 'TRIM') throw error;
+            [page, gap] = [{ lease: error.lease }, error];
+        }
+        if (page)
+            [this.page, this.handled, this.fenced, this.cutShort] = [page, null, false, false];
+        return gap;
+    }
+
+    /** Throws `GONE` if a restore has lost a record that the program has handled. @param {StreamRecord | null} record */
+    async checkHistory(record) {
+        if (!record || !this.fenced || !this.settings.exclusive) return;
+        const { stream, position, epoch } = record;
+        await this.call('stream.read', { stream, from: position + 1, epoch, limit: 1 }).catch(
+            (error) => {
+                if (error.t !== 'TRIM') throw error;
+            },
+        );
+    }
+
+    /** Reports a gap, so that the next request can commit it. @param {any} error */
+    async pass(error) {
+        const { onGap } = this.settings;
+        if (onGap) await onGap(gapOf(error));
+        // One deleted stream must not stop the consumer of all the others.
+        else if (error.deleted && !this.target.stream)
+            this.warn(`skipped ${error.stream}, which was deleted with unread records`);
+        else throw error;
+        this.page.position = error.position;
+    }
+
+    /** Whether the page's next record may be delivered. */
+    async mayContinue() {
+        this.cutShort = this.handled !== null && this.rebalance;
+        if (this.cutShort) return false;
+        this.renewUntil = performance.now() + STUCK_MS;
+        // A program that never waits for anything else keeps the timer from firing.
+        let limitMs = 1.5 * SAVE_EVERY_MS;
+        while (!this.fenced && performance.now() - this.savedAt >= limitMs) {
+            await this.inTurn(() => this.renew(this.call, false));
+            limitMs = this.target.lease_ms;
+        }
+        return !this.fenced;
+    }
+
     saveRegularly() {
-        if (this.stopped || this.signal?.aborted) return;
+        if (this.stopped || this.settings.signal?.aborted) return;
         this.timer = setTimeout(() => this.flush().then(() => this.saveRegularly()), SAVE_EVERY_MS);
         this.timer.unref?.();
     }
 
-    /** @this {SoleConsumer | SharedConsumer} */
     stop() {
         this.stopped = true;
         clearTimeout(this.timer);
@@ -91,143 +177,39 @@ class Consumer {
         return position === current.position || position === current.cursor;
     }
 
-    /**
-     * Unlike a plain commit, this cannot overwrite a reset.
-     * @this {SoleConsumer | SharedConsumer}
-     * @param {AbortSignal} [signal]
-     */
-    commitCurrent(signal) {
-        this.current?.done();
-        return this.inTurn(() => this.save((op, fields) => this.link.call(op, fields, signal)));
+    /** Unlike a plain commit, this cannot overwrite a reset. @param {AbortSignal} [signal] */
+    async commitCurrent(signal) {
+        const { current } = this;
+        current?.done();
+        await this.inTurn(() =>
+            this.renew((op, fields) => this.link.call(op, fields, signal), false),
+        );
+        await this.checkHistory(current);
     }
 
-    /** A failure only repeats records, so it is not thrown. @this {SoleConsumer | SharedConsumer} */
+    /** A failure only repeats records, so it is not thrown. */
     async flush() {
-        const { link, stopped, target } = this;
-        try {
-            await this.inTurn(() => this.save((op, fields) => link.callBriefly(op, fields)));
-        } catch (/** @type {any} */ error) {
-            if (isRestore(error)) this.restored = error;
-            else if (stopped)
-                console.warn(`consumer "${target.consumer}" may repeat records: ${error.message}`);
-        }
-    }
-}
-
-/** A consumer of one stream, without a lease. */
-export class SoleConsumer extends Consumer {
-    saved = 0; // The stored position, as last seen. Only a reset or a restore lowers it.
-    /** @type {StreamRecord | null} */
-    committed = null;
-
-    /** @param {Record<string, number>} start - where to begin without a stored position */
-    async *pages(start) {
-        const { stream, consumer } = this.target;
-        const getInfo = () => this.call('stream.info', { stream });
-        for (let otherwise = start; ; otherwise = {}) {
-            const info = await getInfo();
-            [this.saved, this.handled, this.fenced] = [savedPosition(info, consumer), null, false];
-            const at = this.saved ? { from: this.saved + 1, epoch: info.epoch } : otherwise;
-            for await (const page of followPages(this.link, stream, at, this.signal)) {
-                this.savedAt = performance.now();
-                yield page;
-                if (page.records.length > 0) await this.inTurn(() => this.save(this.call));
-                else {
-                    // In another epoch, a lower position is no reset. The next page checks it.
-                    const now = await getInfo();
-                    if (now.epoch === page.epoch && this.saved > savedPosition(now, consumer))
-                        break;
-                }
-                if (this.fenced) break;
-            }
-        }
-    }
-
-    /** Whether the page's next record may be delivered. */
-    async mayContinue() {
-        // A program that never waits for anything else keeps the timer from firing.
-        if (performance.now() - this.savedAt > 2 * SAVE_EVERY_MS)
-            await this.inTurn(() => this.save(this.call));
-        if (this.restored) throw this.restored;
-        return !this.fenced;
-    }
-
-    /** @param {Call} call */
-    async save(call) {
-        const record = this.lastHandled;
-        if (this.fenced || !record || record === this.committed) return;
-        const fields = { seq: record.position, epoch: record.epoch, previous: this.saved };
-        try {
-            this.saved = (await call('stream.commit', { ...this.target, ...fields })).seq;
-            [this.committed, this.savedAt] = [record, performance.now()];
-        } catch (/** @type {any} */ error) {
-            if (error.t !== 'VER') throw error;
-            this.fenced = true;
-        }
-    }
-}
-
-/** One instance of a consumer whose streams are leased. */
-export class SharedConsumer extends Consumer {
-    instance = randomId();
-    fenced = true; // It has no lease yet.
-    /** @type {any} */
-    page = null;
-    renewUntil = 0;
-    rebalance = false; // The server wants to move streams, which it does only between pages.
-    cutShort = false;
-
-    /** @param {{skip_trimmed?: boolean}} options */
-    async *pages(options) {
-        for (;;) {
-            await this.inTurn(() => this.consume(options));
-            if (this.fenced) await this.link.pause(PAUSE_FIRST_MS, this.signal);
-            else yield this.page;
-        }
-    }
-
-    /** @param {object} options */
-    async consume(options) {
-        this.renewUntil = 0;
-        const position = this.cutShort ? this.position : this.page?.position;
-        const progress = this.fenced ? {} : { lease: this.page.lease, position };
         /** @type {Call} */
-        const call = (op, fields) => poll(this.link, op, fields, this.signal, CONSUME_WAIT_MS);
-        const page = await this.request(call, 'stream.consume', { ...options, ...progress });
-        if (!page) return;
-        [this.page, this.handled, this.fenced, this.cutShort] = [page, null, false, false];
+        const call = (op, fields) => this.link.callBriefly(op, fields);
+        const save = async () => {
+            if (this.stopped || performance.now() < this.renewUntil)
+                await this.renew(call, this.stopped && !this.current);
+        };
+        await this.inTurn(save).catch((error) => {
+            if (this.stopped) this.warn(`may repeat records: ${error.message}`);
+        });
     }
 
-    get position() {
-        const record = this.lastHandled;
-        return record && feedPosition(this.page.partial, record);
-    }
-
-    /** Whether the page's next record may be delivered. */
-    async mayContinue() {
-        this.cutShort = this.handled !== null && this.rebalance;
-        if (this.cutShort) return false;
-        this.renewUntil = performance.now() + STUCK_MS;
-        // Renew early, because a program that never waits keeps the timer from firing.
-        let limitMs = this.page.lease_ms / 2;
-        while (!this.fenced && performance.now() - this.savedAt >= limitMs) {
-            await this.inTurn(() => this.renew(this.call, false));
-            limitMs = this.page.lease_ms;
-        }
-        return !this.fenced;
-    }
-
-    /** @param {Call} call */
-    async save(call) {
-        if (this.page?.lease && (this.stopped || performance.now() < this.renewUntil))
-            await this.renew(call, this.stopped && !this.current);
-    }
-
-    /** @param {Call} call @param {boolean} leave */
+    /**
+     * Without the lease, this still commits what was handled since, and gets `LEASE` again.
+     * @param {Call} call
+     * @param {boolean} leave
+     */
     async renew(call, leave) {
-        if (this.fenced) return;
-        const fields = { lease: this.page.lease, position: this.position, leave };
-        await this.request(call, 'stream.renew', fields);
+        const { page, position } = this;
+        if (!page?.lease || (this.fenced && position === this.reported)) return;
+        await this.request(call, 'stream.renew', { lease: page.lease, position, leave });
+        this.reported = position;
         this.fenced ||= leave;
     }
 
@@ -235,16 +217,30 @@ export class SharedConsumer extends Consumer {
     async request(call, op, fields) {
         const sent = performance.now();
         try {
-            const reply = await call(op, { ...this.target, instance: this.instance, ...fields });
+            const reply = await call(op, { ...this.target, ...fields });
             [this.savedAt, this.rebalance] = [sent, reply.rebalance ?? false];
             return reply;
         } catch (/** @type {any} */ error) {
-            // The loop ends, and needs the new lease to leave.
-            if (error.t === 'TRIM')
-                [this.page, this.handled, this.fenced] = [{ lease: error.lease }, null, false];
             if (error.t !== 'LEASE') throw error;
+            if (!this.fenced) this.warn('lost its lease, and continues from its stored position');
             this.fenced = true;
             return null;
         }
+    }
+
+    /**
+     * Requests that commit must not overlap.
+     * @template T
+     * @param {() => Promise<T>} step
+     */
+    inTurn(step) {
+        const result = this.queue.then(step);
+        this.queue = result.catch(() => {});
+        return result;
+    }
+
+    /** @param {string} what */
+    warn(what) {
+        console.warn(`consumer "${this.target.consumer}" ${what}`);
     }
 }

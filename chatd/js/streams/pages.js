@@ -1,7 +1,7 @@
 /* pages.js -- fetches consecutive pages of a stream or a prefix. */
 
 import { PAUSE_FIRST_MS } from '../connection/link.js';
-import { isRestore } from './epochs.js';
+import { isRestore } from '../connection/epochs.js';
 
 /** @import { Streams } from './streams.js' */
 
@@ -12,6 +12,19 @@ import { isRestore } from './epochs.js';
  * @property {string} [partial]
  */
 
+/**
+ * Records that were deleted before they were read.
+ * @typedef {object} Gap
+ * @property {string} stream
+ * @property {number} first - the stream's next record that may still exist
+ * @property {boolean} deleted - the whole stream was deleted, and not only trimmed
+ *
+ * @typedef {(gap: Gap) => unknown} OnGap
+ */
+
+/** @param {any} error - a `TRIM` @returns {Gap} */
+export const gapOf = ({ stream, first, deleted = false }) => ({ stream, first, deleted });
+
 const PAGE = 1000;
 const WAIT_MS = 10000; // Shorter than the time after which a Wire gives up on a response.
 
@@ -19,14 +32,19 @@ const WAIT_MS = 10000; // Shorter than the time after which a Wire gives up on a
  * Fetches a page, for which the server may wait.
  * @param {Streams} link
  * @param {string} op
- * @param {object} fields
+ * @param {Record<string, any>} fields
  * @param {AbortSignal} [signal]
  */
 export async function poll(link, op, fields, signal, waitMs = WAIT_MS) {
     const began = performance.now();
-    const page = await link.call(op, { ...fields, limit: PAGE, wait_ms: waitMs }, signal, waitMs);
+    const page = await link.call(
+        op,
+        { ...fields, limit: fields.limit ?? PAGE, wait_ms: waitMs },
+        signal,
+        waitMs,
+    );
     const earlyMs = began + PAUSE_FIRST_MS - performance.now();
-    // A front-end that is stopping returns empty pages without waiting.
+    // A front-end that is stopping or crowded returns empty pages without waiting.
     if (waitMs > 0 && earlyMs > 0 && page.records.length === 0 && !page.more)
         await link.pause(earlyMs, signal);
     return page;

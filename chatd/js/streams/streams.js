@@ -3,23 +3,33 @@
  * Readers fetch one page at a time, and only when the program asks for the next record. So a slow
  * program holds at most one page, and costs the server nothing. */
 
+import { Epochs, isRestore } from '../connection/epochs.js';
 import { checkSize, Link } from '../connection/link.js';
 import { isTemporary, Refusal } from '../connection/wire.js';
 import { Memory, Store } from '../storage/store.js';
-import { savedPosition, SharedConsumer, SoleConsumer } from './consumer.js';
-import { Epochs, isRestore } from './epochs.js';
+import { Consumer, findConsumer } from './consumer.js';
 import { feedPages, followPages, readPages } from './pages.js';
 import { Producer } from './producer.js';
 import { encodeRecord, prefixPart, StreamRecord } from './record.js';
 
 /** @import { CallOptions, LinkOptions } from '../connection/link.js' */
 /** @import { Fields, Result } from '../base/operations.js' */
-/** @import { Page } from './pages.js' */
+/** @import { OnGap, Page } from './pages.js' */
 
 /**
  * A position, or a record's `cursor`. A call fails with `GONE` if a restore has lost that record. This
  * also holds for a plain number that this instance returned, until it reads the restored stream.
  * @typedef {number | string} Position
+ */
+
+/**
+ * @typedef {object} ConsumerOptions
+ * @property {string} [consumer] - resume after this consumer's saved position. A record counts as
+ *     handled when the next one is requested, or after its done(). Handled records are committed
+ *     every second and when the loop ends.
+ * @property {number} [leaseMs] - how long other instances wait if this one blocks or dies
+ * @property {OnGap} [onGap] - called in order for records that were deleted before the consumer read
+ *     them. Once it returns, the consumer continues after them.
  */
 
 const SAVE_TIMEOUT_MS = 10000; // For a commit in the background or on a stop.
@@ -32,14 +42,20 @@ function rejectUnknown(others) {
     if (name !== undefined) throw new TypeError(`unknown option "${name}"`);
 }
 
+/** @param {string | undefined} consumer @param {unknown[]} options */
+function requireConsumer(consumer, ...options) {
+    if (!consumer && options.some(Boolean))
+        throw new TypeError('leaseMs and onGap need a consumer');
+}
+
 export class Streams extends Link {
     /** By stream. @private @type {Map<string, Producer>} */
     producers = new Map();
     /** @private */
     waiting = 0;
     /** @private */
-    epochs = new Epochs();
-    /** @private @type {Set<SoleConsumer | SharedConsumer>} */
+    epochs = new Epochs(() => this.session.epoch);
+    /** @private @type {Set<Consumer>} */
     running = new Set();
     refusalsMax = 60;
 
@@ -126,21 +142,20 @@ export class Streams extends Link {
     /**
      * Yields the records from `start` on, and waits for new ones until close().
      * @param {string} stream
-     * @param {CallOptions & {start?: Position, consumer?: string, shared?: boolean}} [options] - a
-     *     named `consumer` resumes after its saved position, if it has one. A record counts as handled
-     *     when the next one is requested, or after its done(). Handled records are committed every
-     *     second and when the loop ends. With `shared`, only one instance gets records at a time.
+     * @param {CallOptions & ConsumerOptions & {start?: Position, shared?: boolean}} [options] - one
+     *     instance of a consumer gets records at a time: the newest, or with `shared` the oldest
      */
-    follow(stream, { start, consumer: name, shared, signal, ...others } = {}) {
+    follow(stream, { start, consumer: name, shared, leaseMs, onGap, signal, ...others } = {}) {
         rejectUnknown(others);
         if (shared && (start || !name))
             throw new TypeError('shared needs a consumer, and cannot be combined with start');
+        requireConsumer(name, leaseMs, onGap);
         const at = this.epochs.fields(stream, 'from', start ?? 0);
         const how = { stream, signal, follows: true };
         if (!name) return this.records(followPages(this, stream, at, signal), how);
-        const Kind = shared ? SharedConsumer : SoleConsumer;
-        const consumer = new Kind(this, { stream, consumer: name }, signal);
-        return this.records(consumer.pages(shared ? {} : at), how, consumer);
+        const settings = { exclusive: !shared, start: at, leaseMs, onGap, signal };
+        const consumer = new Consumer(this, { stream, consumer: name }, settings);
+        return this.records(consumer.pages(), how, consumer);
     }
 
     /**
@@ -159,18 +174,39 @@ export class Streams extends Link {
     /**
      * Like readPrefix(), but waits for new records and streams until close().
      * @param {string} [prefix]
-     * @param {CallOptions & {start?: string, consumer?: string, skipTrimmed?: boolean}} [options] - the
-     *     instances of a `consumer` divide the streams among them, and commit as in follow()
+     * @param {CallOptions & ConsumerOptions & {start?: string, skipTrimmed?: boolean}} [options] - the
+     *     instances of a consumer divide the streams among them
      */
-    followPrefix(prefix = '', { start, consumer: name, skipTrimmed, signal, ...others } = {}) {
+    followPrefix(prefix = '', options = {}) {
+        const { start, consumer: name, skipTrimmed, leaseMs, onGap, signal, ...others } = options;
         rejectUnknown(others);
         if (name && start)
             throw new TypeError('consumer cannot be combined with start; use resetConsumer()');
+        requireConsumer(name, leaseMs, onGap);
         const fields = { prefix, position: prefixPart(start), skip_trimmed: skipTrimmed };
         const how = { signal, follows: true };
         if (!name) return this.records(feedPages(this, fields, signal), how);
-        const consumer = new SharedConsumer(this, { prefix, consumer: name }, signal);
-        return this.records(consumer.pages({ skip_trimmed: skipTrimmed }), how, consumer);
+        const settings = { skipTrimmed, leaseMs, onGap, signal };
+        const consumer = new Consumer(this, { prefix, consumer: name }, settings);
+        return this.records(consumer.pages(), how, consumer);
+    }
+
+    /**
+     * Yields a consumer's records in arrays of 1 to `size`. A batch counts as handled when the next one
+     * is requested, or after the done() of its last record. Instances share the work as with `shared`.
+     * @param {string} name - the consumer
+     * @param {CallOptions & Omit<ConsumerOptions, 'consumer'> & {stream?: string, prefix?: string,
+     *     size?: number}} options - `stream` or `prefix` is required
+     * @returns {AsyncGenerator<StreamRecord[], void, void>}
+     */
+    batches(name, { stream, prefix, size = 100, leaseMs, onGap, signal, ...others }) {
+        rejectUnknown(others);
+        if ((stream === undefined) === (prefix === undefined))
+            throw new TypeError('pass either stream or prefix');
+        const settings = { limit: size, leaseMs, onGap, signal };
+        const consumer = new Consumer(this, { stream, prefix, consumer: name }, settings);
+        const how = { stream, signal, follows: true, whole: true };
+        return /** @type {any} */ (this.records(consumer.pages(), how, consumer));
     }
 
     /**
@@ -196,7 +232,7 @@ export class Streams extends Link {
      * @param {CallOptions} [options]
      */
     async position(stream, consumer, options) {
-        return savedPosition(await this.info(stream, options), consumer);
+        return findConsumer(await this.info(stream, options), consumer)?.seq ?? 0;
     }
 
     /**
@@ -330,7 +366,11 @@ export class Streams extends Link {
             if (isRestore(error)) this.epochs.reported(fields.stream);
             return isTemporary(error);
         };
-        return this.retry((call) => this.session.request(op, fields, { call }), signal, mayRetry);
+        return this.retry(
+            (call) => this.session.request(op, fields, { call, foreign: true }),
+            signal,
+            mayRetry,
+        );
     }
 
     /**
@@ -355,15 +395,17 @@ export class Streams extends Link {
      * All readers share this generator, because each nested one would cost time per record.
      * @private
      * @param {AsyncIterable<Page>} pages
-     * @param {CallOptions & {stream?: string, follows?: boolean}} how
-     * @param {SoleConsumer | SharedConsumer} [consumer]
+     * @param {CallOptions & {stream?: string, follows?: boolean, whole?: boolean}} how - with `whole`,
+     *     each page is yielded as one array
+     * @param {Consumer} [consumer]
      * @returns {AsyncGenerator<StreamRecord, void, void>}
      */
-    async *records(pages, { stream, signal, follows }, consumer) {
+    async *records(pages, { stream, signal, follows, whole }, consumer) {
         if (consumer) this.running.add(consumer);
         consumer?.saveRegularly();
         try {
-            for await (const { records, epoch, partial } of pages)
+            for await (const { records, epoch, partial } of pages) {
+                const batch = [];
                 for (const wire of records) {
                     if (consumer && !(await consumer.mayContinue())) break;
                     signal?.throwIfAborted();
@@ -371,11 +413,13 @@ export class Streams extends Link {
                     const record = stream
                         ? new StreamRecord(wire, stream, epoch)
                         : new StreamRecord(wire, wire.stream, epoch, partial);
-                    this.epochs.note(record.stream, wire.seq, epoch, true);
+                    this.epochs.note(record.stream, wire.seq, epoch, [wire.seq]);
+                    if (whole && batch.push(record) < records.length) continue;
                     if (consumer) consumer.current = record;
-                    yield record;
+                    yield whole ? /** @type {any} */ (batch) : record;
                     consumer?.release(true);
                 }
+            }
         } catch (error) {
             if (!follows || !this.closed) throw error;
         } finally {

@@ -173,6 +173,7 @@ const WORDS = new Map([
     ['cluster.upgrade', () => t('Finalized an upgrade')],
     ['cluster.backup', () => t('Created a backup')],
     ['cluster.restore', ({ how }) => t('Restored the backup from {how}', { how })],
+    ['restore.confirm', ({ on }) => t('Confirmed that {on} was reset after a restore', { on })],
     ['hold.add', ({ on }) => t('Placed a legal hold on {on}', { on })],
     ['check.repair', () => t('Checked and repaired the derived data')],
     ['hold.lift', ({ on }) => t('Lifted the legal hold on {on}', { on })],

@@ -96,7 +96,7 @@ export function localLinkWarning() {
         'Links to this address work only on this computer. To invite others, open Parley at an address that they can reach. If you use the quickstart, restart it with:',
     );
     return html`<p class="quiet-text">
-        ${text} <code dir="ltr">admin/quickstart --tls --host NAME</code>
+        ${text} <code dir="ltr">admin/quickstart --host NAME</code>
     </p>`;
 }
 

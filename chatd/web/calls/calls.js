@@ -78,13 +78,7 @@ export class Calls {
         const call = this.begin({ c, user, mine: true, video, phase: 'asking' });
         try {
             if (!(await this.connect(call))) return;
-            const event = {
-                c,
-                key: randomId(),
-                k: 'call',
-                b: { video },
-                ...this.client.mentions.sendFields,
-            };
+            const event = { c, key: randomId(), k: 'call', b: { video }, keep_unread: true };
             const { s } = await this.client.session.request('send', event);
             call.re = s;
             if (!this.isCurrent(call)) return; // Given up meanwhile: it was missed.

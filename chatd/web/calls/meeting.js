@@ -93,7 +93,7 @@ export class Meeting {
         this.entering = true;
         this.mustRejoin = false;
         try {
-            const { seq, ver } = await this.ask('call.join', this.client.mentions.sendFields);
+            const { seq, ver } = await this.ask('call.join', { keep_unread: true });
             if (this.over) return;
             this.re = seq;
             if (this.inSince === 0) this.stopRinging();

@@ -134,6 +134,7 @@ export default {
     'Changed a consumer of {on}': 'غيّر مستهلكًا في {on}',
     'Changed the limits of the namespace {on}': 'غيّر حدود مساحة الأسماء {on}',
     'Clear after': 'المسح تلقائيًا',
+    'Confirmed that {on} was reset after a restore': 'أكّد إعادة ضبط {on} بعد الاستعادة',
     'Connect a phone': 'ربط هاتف',
     'Connect other tools': 'ربط أدوات أخرى',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':

@@ -139,6 +139,8 @@ export default {
     'Changed a consumer of {on}': 'Hat einen Consumer von {on} geändert',
     'Changed the limits of the namespace {on}': 'Hat die Limits des Namespace {on} geändert',
     'Clear after': 'Automatisch löschen',
+    'Confirmed that {on} was reset after a restore':
+        'Hat bestätigt, dass {on} nach einer Wiederherstellung zurückgesetzt wurde',
     'Connect a phone': 'Smartphone verbinden',
     'Connect other tools': 'Andere Tools verbinden',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':

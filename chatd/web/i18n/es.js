@@ -137,6 +137,8 @@ export default {
     'Changed a consumer of {on}': 'Cambió un consumidor de {on}',
     'Changed the limits of the namespace {on}': 'Cambió los límites del espacio de nombres {on}',
     'Clear after': 'Borrar automáticamente',
+    'Confirmed that {on} was reset after a restore':
+        'Confirmó que {on} se restableció tras una restauración',
     'Connect a phone': 'Conectar un teléfono',
     'Connect other tools': 'Conectar otras herramientas',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':

@@ -140,6 +140,8 @@ export default {
     'Changed a consumer of {on}': 'A modifié un consommateur de {on}',
     'Changed the limits of the namespace {on}': 'A modifié les limites de l’espace de noms {on}',
     'Clear after': 'Effacer automatiquement',
+    'Confirmed that {on} was reset after a restore':
+        'A confirmé la réinitialisation de {on} après une restauration',
     'Connect a phone': 'Connecter un téléphone',
     'Connect other tools': 'Connecter d’autres outils',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':

@@ -136,6 +136,8 @@ export default {
     'Changed a consumer of {on}': '{on}のコンシューマーを変更しました',
     'Changed the limits of the namespace {on}': '名前空間{on}の制限を変更しました',
     'Clear after': '削除するタイミング',
+    'Confirmed that {on} was reset after a restore':
+        '復元後に{on}がリセットされたことを確認しました',
     'Connect a phone': 'スマートフォンを接続',
     'Connect other tools': '他のツールと連携',
     'Create one, and give its token to your program. To send alerts from another tool, use an incoming webhook instead.':

@@ -77,7 +77,7 @@ export function forwardDialog(app, c, row) {
             const text = cleanText(dialog.element.querySelector('textarea')?.value.trim() ?? '');
             const comment = isVisible(text) && (await commentFor(app, to, text));
             if (!forwarded.has(to)) {
-                const copy = { c: to, key, k: 'msg', fwd: { c, s }, ...client.mentions.sendFields };
+                const copy = { c: to, key, k: 'msg', fwd: { c, s }, keep_unread: true };
                 if (source || target) await client.encryption.forward(c, s, to, key, inThread);
                 else await client.session.request('send', copy);
             }

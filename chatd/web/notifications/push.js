@@ -88,7 +88,16 @@ export class Push {
     show(ev, title, text) {
         const { c, s, th, ts } = ev;
         const actions = this.page?.actionsOf(ev, text);
-        return showNotice(this.registration, { c, s, th, ts, title, text, actions });
+        return showNotice(this.registration, {
+            c,
+            s,
+            th,
+            epoch: this.client.epoch,
+            ts,
+            title,
+            text,
+            actions,
+        });
     }
 }
 

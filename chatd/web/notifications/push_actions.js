@@ -5,7 +5,15 @@ import { cleanText, isDirect, isVisible, peerOf, randomId } from '../../js/base/
 import { showCall } from './push_calls.js';
 import { actionsOf, loadContext } from './push_context.js';
 import { showPush } from './push_display.js';
-import { markRead, savedReplies, saveReply, sendReply, sendSaved, tagOf } from './push_replies.js';
+import {
+    inEpoch,
+    markRead,
+    savedReplies,
+    saveReply,
+    sendReply,
+    sendSaved,
+    tagOf,
+} from './push_replies.js';
 import { requestFor } from './push_request.js';
 
 /** @import { Context } from './push_context.js' */
@@ -38,9 +46,9 @@ export async function act(registration, click) {
     });
 }
 
-/** If this fails, the call ends as missed. @param {Context} context @param {{c: string, s: number}} call */
-async function decline(context, { c, s }) {
-    const request = requestFor(context);
+/** If this fails, the call ends as missed. @param {Context} context @param {{c: string, s: number, epoch?: number}} call */
+async function decline(context, { c, s, epoch }) {
+    const request = inEpoch(requestFor(context), epoch);
     for (const u of isDirect(c) ? [context.user, peerOf(c, context.user)] : [context.user]) {
         const note = { c, k: 'end', re: s, to: { u }, b: { why: 'declined' } };
         await request('note', note).catch(() => {});
@@ -49,10 +57,10 @@ async function decline(context, { c, s }) {
 
 /** @param {Registration} registration @param {Context | undefined} context @param {Click} click */
 async function sendTyped(registration, context, { reply: typed, notification }) {
-    const { c, s, th } = notification.data;
+    const { c, s, th, epoch } = notification.data;
     const text = cleanText(typed ?? '').trim();
     const read = notification.actions?.some(({ action }) => action === 'read') ?? false;
-    const reply = { key: randomId(), user: context?.user ?? '', c, s, th, read, text };
+    const reply = { key: randomId(), user: context?.user ?? '', c, s, th, epoch, read, text };
     /** @param {string} title */
     const report = (title) =>
         registration.showNotification(title, { body: text, tag: tagOf(reply), data: { c, th } });

@@ -3,7 +3,7 @@
  * The push that stops a ring must show something too, or the browser cancels the subscription. It
  * silently shows the outcome, and an open page removes the outcomes that are no news. */
 
-/** @typedef {{c: string, s: number, call: string, ts?: number, name?: string, title?: string}} CallPush */
+/** @typedef {{c: string, s: number, call: string, epoch?: number, ts?: number, name?: string, title?: string}} CallPush */
 
 /** For a browser whose page has not saved its labels yet. @type {Record<string, string>} */
 const ENGLISH = {
@@ -31,13 +31,13 @@ export async function showCall(registration, push, labels, quiet) {
     const tag = `call ${push.c}`;
     const shown = (await registration.getNotifications({ tag })).at(-1)?.data;
     const isRepeat = Boolean(shown) && orderOf(shown) >= orderOf(push);
-    const { c, s, call, ts, name = '', title = '' } = isRepeat ? shown : push;
+    const { c, s, call, epoch, ts, name = '', title = '' } = isRepeat ? shown : push;
     const rings = call === 'ringing';
     const alerts = (rings || call === 'started') && !isRepeat && !quiet;
     const options = {
         body: [title && name, labels?.[call] ?? ENGLISH[call]].filter(Boolean).join(': '),
         tag,
-        data: { c, s, call, ts, name, title },
+        data: { c, s, call, ts, name, title, ...(epoch && { epoch }) },
         timestamp: ts,
         renotify: alerts,
         requireInteraction: rings,

@@ -2,16 +2,16 @@
  * worker was woken, so that of one message there is one notice. Pure. */
 
 /**
- * @param {{c: string, s: number, th?: number, told?: number, ts?: number, name?: string, title?: string, text?: string, actions?: object[]}} push -
+ * @param {{c: string, s: number, th?: number, told?: number, epoch?: number, ts?: number, name?: string, title?: string, text?: string, actions?: object[]}} push -
  * as the server tells browsers, plus the buttons; the organization may hide `name`, `title` and `text`
  * @returns {{title: string, options: NotificationOptions}}
  */
-export function noticeOf({ c, s, th, told, ts, name = '', title = '', text = '', actions }) {
+export function noticeOf({ c, s, th, told, epoch, ts, name = '', title = '', text = '', actions }) {
     const body = [title && name, text].filter(Boolean).join(': ');
     const options = {
         body,
         tag: c,
-        data: { c, s, ...(th && { th }), ...(told && { told }) },
+        data: { c, s, ...(th && { th }), ...(told && { told }), ...(epoch && { epoch }) },
         timestamp: ts,
         renotify: true,
         actions,

@@ -117,7 +117,8 @@ export class PushPage {
      */
     async takeOver(reply) {
         const { client } = this;
-        const { c, th, text, key } = reply;
+        const { c, text, key, epoch = 1 } = reply;
+        const th = epoch === client.epoch ? reply.th : undefined;
         const stored = await this.isStored(reply);
         if (!(await removeReply(reply)) || stored) return true;
         if (client.open(c).send({ text }, key, { th }) === null) return true;

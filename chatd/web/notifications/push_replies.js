@@ -14,6 +14,7 @@ import { mentionsIn } from './push_mentions.js';
  * @property {string} c
  * @property {number} s - the message that the notification was for
  * @property {number} [th]
+ * @property {number} [epoch] - that of `s` and `th`, unless it is the first
  * @property {boolean} read - whether to mark that message as read
  * @property {string} text
  */
@@ -46,13 +47,23 @@ export async function saveReply(reply) {
 export const removeReply = async ({ key }) => (await caches.open(CACHE)).delete(PATH + key);
 
 /**
+ * A notification can outlast a restore, after which its seqs name other messages.
+ * @param {Request} request
+ * @returns {Request}
+ */
+export const inEpoch =
+    (request, epoch = 1) =>
+    (op, fields) =>
+        request(op, { ...fields, if_epoch: epoch });
+
+/**
  * Marks one message as read, and none before it.
  * @param {Request} request
- * @param {{c: string, s: number, th?: number}} place
+ * @param {{c: string, s: number, th?: number, epoch?: number}} place
  */
-export async function markRead(request, { c, s, th }) {
-    await request('mark.range', { c, from: s, to: s, ...(th && { th }) });
-    await request('mention.mark', { c, read: [s] });
+export async function markRead(request, { c, s, th, epoch }) {
+    await inEpoch(request, epoch)('mark.range', { c, from: s, to: s, ...(th && { th }) });
+    await inEpoch(request, epoch)('mention.mark', { c, read: [s] });
 }
 
 /** Whether a request may succeed later. A page can renew an expired token. @param {any} error */
@@ -77,7 +88,11 @@ export async function sendReply(request, reply, { encrypted, labels }, registrat
         const { mentions, ment, missed } = await mentionsIn(request, reply, chat);
         const b = { text, ...(mentions.length > 0 && { mentions }) };
         const message = { c, key, k: 'msg', b, keep_unread: true };
-        await request('send', { ...message, ...(th && { th }), ...(ment.length > 0 && { ment }) });
+        await (th ? inEpoch(request, reply.epoch) : request)('send', {
+            ...message,
+            ...(th && { th }),
+            ...(ment.length > 0 && { ment }),
+        });
         // A context that an older page has saved lacks this label.
         if (missed.length > 0 && labels.unnotified) {
             const title = labels.unnotified.replace('{mention}', () => missed.join(', '));

@@ -86,8 +86,8 @@ static bool piece_set(struct change *c)
     CHECK(cold_piece_get(c->txn->cold, &piece)); /* txn_decode has validated the piece. */
     if (!piece_fits(c, &piece)) return false;
     if (piece.last > c->head.cold) {
+        dead_note(c->store, c->index, piece.last + 1 - cold_first_hot(&c->head));
         c->head.cold = piece.last;
-        erased_moved(c->store, c->index, piece.plain_bytes);
     }
     c->head.cold_ever = true;
     piece.due_ms = 0;

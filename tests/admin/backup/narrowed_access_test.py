@@ -67,7 +67,6 @@ class NarrowedAccess(OneNodeCase):
             alice.do("emoji.remove", name=name)
             alice.do("timer.cancel", id=name)
         alice.do("emoji.add", name="replaced", data=base64.b64encode(b"GIF89a another image").decode())
-        alice.do("timer.remind", id="replaced", text="another text", **SERIES)
         self.parley("backup", "revocations", "backups").ok()
         self.restore("backups")
         with self.subTest("emoji"):

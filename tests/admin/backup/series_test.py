@@ -230,10 +230,15 @@ class Series(MonthlyCase):
         with contextlib.suppress(OSError), open("logd-1/other", "wb") as other:
             other.write(bytes(400 << 20))
 
-        def is_refused():
-            message = {"c": CHAT, "key": os.urandom(8).hex(), "k": "msg", "b": {"text": os.urandom(5000).hex()}}
+        draft = {"c": CHAT}
+
+        def is_refused():  # Messages are refused earlier, while the node can still write.
+            fields = {**draft, "key": os.urandom(8).hex(), "text": os.urandom(5000).hex()}
             headers = {**self.alice.auth, "Content-Type": "application/json"}
-            return request("/v1/send", json.dumps(message).encode(), headers)[0] == 507
+            answer = request("/v1/draft.set", json.dumps(fields).encode(), headers)
+            if answer[0] == 200:
+                draft["ver"] = json.loads(answer[-1])["ver"]
+            return answer[0] == 507
 
         until(is_refused, longest_pause=0.01)
         self.parley("chat", "export", "all", "export").want("an export", 0, "not audited")

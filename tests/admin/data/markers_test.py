@@ -25,7 +25,7 @@ UNMARKED = {
     "a fixed syntax": r".*:(tz|sha256)|push.set:quiet(_days)?|push.add:keys|chat.mine:mute|admin.set:value"
                       r"|find:has|activity:kinds|hello:v|timer\.\w+:repeat",
     "names something that exists": r"usergroup.(get|members|delete):handle|emoji.(get|remove):names?|command:name"
-                                   r"|action:(action|value)",
+                                   r"|action:(action|value)|chat.direct:to",
     "belongs to an application, and not to a user": r"stream\..*",
     "needs a browser session; traces_test covers logins": r"me.pass.*|.*:old|user.login:login",
     "needs another server": r"push.add:token|usergroup.set:ldap",

@@ -204,6 +204,7 @@ class Administrator:
                 if fact.time * 1000 < (complete_ms if fact.kind == "sent" else revoked_ms)}
 
     def resume(self, promised):
+        self.parley("restore", "confirm", "--all")
         self.machines.start_front()
         if self.machines.bucket.objects or self.ledger.lost_ranges:
             self.verify_bucket()

@@ -117,7 +117,8 @@ class Cdn(unittest.TestCase):
         new = [f"/{file.name}" for file in (BUILD / "web").glob("*.js") if HASHED.search(file.name)]
         text = (TOP / "admin/package/nginx-cache.conf").read_text()
         for theirs, ours in {r"192.0.2.1:8001": f"127.0.0.1:{OLD}", r"192.0.2.2:8001": f"127.0.0.1:{NEW}",
-                             r".*(192.0.2.3|ssl_certificate).*": "", "443 ssl": f"127.0.0.1:{PROXY}",
+                             r".*(192.0.2.3|ssl_certificate|proxy_ssl).*": "", "https://chatd": "http://chatd",
+                             "443 ssl": f"127.0.0.1:{PROXY}",
                              "/var/lib/nginx/parley": f"{WORK}/cache"}.items():
             text = re.sub(theirs, ours, text)
         (WORK / "sample.conf").write_text(text)

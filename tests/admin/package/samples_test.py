@@ -20,7 +20,8 @@ PLACES = {"192.0.2.1:8001": f"127.0.0.1:{NOBODY}", "192.0.2.2:8001": f"127.0.0.2
 
 
 def setUpModule():
-    for words in (["ca", "init"], ["cert", "new", "web", "--host", "localhost"]):
+    for words in (["ca", "init"], ["cert", "new", "web", "--host", "localhost"],
+                  ["cert", "new", "chat1", "--role", "front-end"]):
         cli(*words, cwd=WORK).ok()
 
 
@@ -46,7 +47,8 @@ def ask(method, path, body, headers):
 
 class Samples(unittest.TestCase):
     def setUp(self):
-        extra_front(self.addCleanup, FRONT, "--proxy", "127.0.0.1")
+        extra_front(self.addCleanup, FRONT, "--proxy", "127.0.0.1", "--tls-cert", WORK / "chat1.pem",
+                    ops=f"127.0.0.1:{FRONT + 100}")
 
     def join(self, name):
         """Her cookie is for TLS alone, and the audit does not believe the address that she claims."""

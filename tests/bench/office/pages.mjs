@@ -201,7 +201,7 @@ export class Pages {
 
     /** @param {object} request */
     sent(request) {
-        const op = Object.keys(request).at(-1);
+        const op = Object.keys(request).find((name) => request[name] instanceof Object);
         if (op === PROBE) return;
         this.#add('requests', `>${op}`);
         this.onRequest?.(op, request[op]);

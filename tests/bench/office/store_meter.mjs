@@ -7,7 +7,7 @@ import net from 'node:net';
 import { SENTINEL } from './pages.mjs';
 
 const HEAD_BYTES = 13;
-const [TXN, QUERY, HEADS, TAIL_OPEN] = [3, 4, 5, 6];
+const [TXN, QUERY, HEADS, TAIL_OPEN, TXN_TIMED] = [3, 4, 5, 6, 17];
 const REQUEST_OF_REPLY = { 36: QUERY, 37: HEADS, 38: TAIL_OPEN };
 const STREAM_OFFSET = { [TXN]: 10, [QUERY]: 11, [TAIL_OPEN]: 9 };
 const COUNTED_STREAM = new RegExp(`^(c|d|u|th)/(?!${SENTINEL})`);
@@ -65,7 +65,9 @@ export class StoreMeter {
     #count(client, node) {
         const counted = new Set();
         const key = (kind, body) => `${kind} ${body.toString('hex', 0, 8)}`;
-        readFrames(client, (kind, body) => {
+        readFrames(client, (sentKind, sent) => {
+            const [kind, body] =
+                sentKind === TXN_TIMED ? [TXN, sent.subarray(8)] : [sentKind, sent];
             if (kind === TXN && !PERIODIC_STREAM.test(streamOf(kind, body))) this.allTransactions++;
             if (!isCounted(kind, body)) return;
             this.counts[kind === TXN ? 'transactions' : 'store_reads']++;

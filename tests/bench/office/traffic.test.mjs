@@ -85,7 +85,9 @@ async function record(t, ...args) {
         server.on('error', () => {}).on('close', () => client.terminate());
         client.on('error', () => {}).on('close', () => server.terminate());
         client.on('message', (frame) => {
-            const [op, fields] = Object.entries(JSON.parse(frame)).at(-1);
+            const [op, fields] =
+                Object.entries(JSON.parse(frame)).find(([, value]) => value instanceof Object) ??
+                [];
             if (op === 'hello') {
                 user = JSON.parse(Buffer.from(fields.tok.split('.')[1], 'base64url')).sub;
                 list = users.has(user) ? requests : setup;

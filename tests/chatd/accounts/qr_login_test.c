@@ -169,9 +169,9 @@ Test(qr_login, an_approval_ends_with_time_or_a_change_to_the_account)
 {
     char replaced[COOKIE_BYTES];
     show_and_approve("");
-    cluster_set_clock_forward(QR_STEP_MS / 2);
+    cluster_skip_time(QR_STEP_MS / 2);
     EXPECT("ok", desktop, "qr/answer", CODE ",'check':'%s'", code, check);
-    cluster_set_clock_forward(QR_STEP_MS / 2);
+    cluster_skip_time(QR_STEP_MS / 2);
     EXPECT("RESET", "", "qr/login", PHONE, code);
 
     show_and_approve("");
@@ -196,9 +196,9 @@ Test(qr_login, an_approval_ends_with_time_or_a_change_to_the_account)
 
 Test(qr_login, only_a_password_makes_the_login_recent)
 {
-    cluster_set_clock_forward(REAUTH_RECENT_MS - QR_STEP_MS);
+    cluster_skip_time(REAUTH_RECENT_MS - QR_STEP_MS);
     log_in_phone("");
-    cluster_set_clock_forward(2ULL * QR_STEP_MS);
+    cluster_skip_time(2ULL * QR_STEP_MS);
     EXPECT("FIELD", phone, "qr/new", " ");
     EXPECT("FIELD", desktop, "qr/new", " ");
     EXPECT("DENIED", desktop, "qr/new", "'old':'wrong'");
@@ -252,12 +252,12 @@ Test(qr_login, a_required_factor_passes_on_only_while_the_passkey_exists)
 Test(qr_login, a_single_sign_on_session_ends_on_both_devices_at_once)
 {
     rewrite_desktop((struct device_value){.token = slice_str("the provider's session")});
-    cluster_set_clock_forward(6ULL * DAY_MS);
+    cluster_skip_time(6ULL * DAY_MS);
     log_in_phone(OLD);
     put_attribute(&cluster, stream,
                   (struct txn_set){.key = slice_str(USER_PASSWORD), .flags = TXN_SET_DROP});
     EXPECT("DENIED", desktop, "qr/new", " ");
-    cluster_set_clock_forward(DAY_MS + 1000);
+    cluster_skip_time(DAY_MS + 1000);
     EXPECT("AUTH", phone, "qr/new", " ");
 }
 

@@ -213,6 +213,8 @@ Test(actions, a_bot_cannot_send_a_button_that_nobody_could_click)
     expect_invalid(json_pack("[{s:s}]", "id", "a"), "b.actions[0].label must");
     expect_invalid(json_pack("[{s:s, s:s, s:i}]", "id", "a", "label", "A", "value", 41),
                    "b.actions[0].value must");
+    expect_invalid(json_pack("[{s:s, s:s, s:b}]", "id", "a", "label", "A", "confirm", true),
+                   "b.actions[0].confirm must");
     expect_invalid(json_pack("[{s:s, s:s, s:[{s:s, s:o}]}]", "id", "a", "label", "A", "options",
                              "label", "B", "value", json_sprintf("%08001d", 0)),
                    "b.actions[0].options[0].value must");

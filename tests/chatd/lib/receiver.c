@@ -127,8 +127,10 @@ void receiver_serve(struct receiver *receiver, const char *body)
 
 char *receiver_field(const struct receiver *receiver, const char *name)
 {
-    const char *at = strcasestr((const char *)receiver->heard.data, name);
+    char start[80]; /* A short name can also occur in a random token. */
+    snprintf(start, sizeof(start), "\n%s: ", name);
+    const char *at = strcasestr((const char *)receiver->heard.data, start);
     if (at == NULL || at > receiver->body) return mem_string(slice_str(""));
-    at += strlen(name) + 2;
+    at += strlen(start);
     return mem_string((struct slice){at, strcspn(at, "\r")});
 }

@@ -173,7 +173,8 @@ static void do_send(struct device *device, int chat, json_int_t thread)
     if (one_in(8)) snprintf(body, sizeof(body), "\"mentions\":[\"%s\"]", some_user());
     if (thread != 0) snprintf(th, sizeof(th), ",\"th\":%lld", (long long)thread);
     device_ask(device, (struct device_request){.done = done},
-               "\"send\":{\"c\":\"%s\",\"key\":\"%lld\",\"k\":\"%s\",\"b\":{%s}%s%s}}",
+               "\"send\":{\"c\":\"%s\",\"key\":\"%lld\",\"k\":\"%s\","
+               "\"keep_unread\":false,\"b\":{%s}%s%s}}",
                chats[chat].id, ++keys, thread == 0 && one_in(12) ? "call" : "msg", body, mentions,
                th);
 }

@@ -254,8 +254,9 @@ static bool hidden(struct talker *who)
 /* Send message `n` to the group, and return its seq. `fields` starts with a comma. */
 static json_int_t send_group(struct talker *who, int n, const char *fields)
 {
-    say(who, "{\"i\":8,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{}%s}}", group, n,
-        fields);
+    say(who,
+        "{\"i\":8,\"send\":{\"c\":\"%s\",\"n\":%d,\"k\":\"msg\",\"b\":{},\"keep_unread\":false%s}}",
+        group, n, fields);
     json_t *tree = answer(who, 8);
     json_int_t seq = member(tree, "ok", "s");
     cr_assert_gt(seq, 0);

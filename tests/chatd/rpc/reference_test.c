@@ -314,6 +314,8 @@ static void hear_refusals(void)
             json_pack("{s:s, s:i, s:s, s:{}}", "c", "d/alice/bob", "n", 9, "k", "msg", "b")));
     json_decref(ask(&bob, "chat.set", /* Alice left it to him. */
                     json_pack("{s:s, s:s, s:i}", "c", group, "title", "x", "if_ver", 1)));
+    say(&alice, "{\"i\":77,\"deadline\":1,\"me.set\":{\"name\":\"Late\"}}");
+    json_decref(hear(&alice, "err"));
     say(&alice, INBOX INBOX INBOX INBOX INBOX INBOX INBOX INBOX INBOX);
     json_decref(hear(&alice, "err"));
 }
@@ -792,6 +794,12 @@ static void hear_streams(void)
     json_decref(ask(&shop, "stream.consume", fill(consume)));
     json_decref(
         ask_ok(&shop, "stream.read", fill("{\"stream\":\"orders\",\"encoding\":\"base64\"}")));
+    json_t *end = ask_ok(&shop, "stream.feed", fill("{\"position\":\"end\",\"wait_ms\":0}"));
+    json_decref(ask_ok(&shop, "stream.append", fill("{\"stream\":\"gone\",\"records\":[\"\"]}")));
+    json_decref(ask_ok(&shop, "stream.delete", fill("{\"stream\":\"gone\"}")));
+    json_decref(ask(&shop, "stream.feed",
+                    json_pack("{s:O}", "position", json_object_get(end, "position"))));
+    json_decref(end);
 }
 
 static void hear_custom_emoji(void)

@@ -279,7 +279,7 @@ static void expect_takeover(const char *target)
     struct follower a = {&shop, "a", .target = target}, b = {&second, "b", .target = target};
     (void)step(&a, 1);
     for (int i = 0; i < 5; i++) {
-        cluster_set_clock_forward(60000);
+        cluster_set_clock_forward(5000);
         cluster_advance(1000);
         renew(&a, "");
         (void)step(&b, SIZE_MAX);
@@ -365,26 +365,118 @@ Test(follow, a_running_consumer_learns_that_a_deletion_took_unread_records)
     append(0);
     renew(&superseded, "'t':'LEASE'");
     renew(&f, "");
-    ask_page(&f, "'t':'TRIM','first':5");
+    ask_page(&f, "'t':'TRIM','first':5,'deleted':true");
     ASK(&shop, "commit", "'stream':'o/0','consumer':'plain','seq':2,'previous':1", "'seq':2");
     ASK(&shop, "follow", "'stream':'o/0','from':3", "'t':'TRIM'");
 }
 
-Test(follow, consumers_instances_and_waiting_requests_are_limited)
+Test(follow, consumers_and_instances_are_limited)
 {
     for (int i = 0; i <= 64; i++) {
         const char *members = i < 64 ? "" : "'t':'QUOTA'";
         CALL(&shop, "reset", members, "'consumer':'c%d','prefix':'','position':'start'", i);
         CALL(&shop, "consume", members, "'consumer':'c0','instance':'i%d','wait_ms':0", i);
     }
-    for (int i = 0; i < 96; i++)
-        (void)SEND(&shop, "feed", "'prefix':'p%d'", i % 3);
-    ASK(&shop, "feed", "", "'t':'RATE'");
-    ASK(&shop, "read", "'stream':'s'", "");
     cluster_kill(&cluster, "chatd", 1, SIGKILL);
     ASK(&second, "consume", "'consumer':'c0','instance':'new'", "'t':'QUOTA'");
     cluster_advance(4000);
     ASK(&second, "consume", "'consumer':'c0','instance':'new'", "");
+}
+
+/* `a` blocks after its first record, until `b` has taken the streams over. */
+static void expect_late_commit(const char *target, const char *reset_op, const char *reset)
+{
+    append(0);
+    for (int resets = 0; resets < 2; resets++) {
+        struct follower a = {&shop, "a", .target = target}, b = {&second, "b", .target = target};
+        ASK(&shop, reset_op, reset, "");
+        handled[0] = 0;
+        (void)step(&a, 1);
+        for (int i = 0; i < 60; i++, cluster_advance(1000)) {
+            ask_page(&b, "");
+            b.lease = number("lease");
+        }
+        ask_page(&b, "'records':[{'seq':1},{'seq':2}]");
+        if (resets > 0) ASK(&shop, reset_op, reset, "");
+        renew(&a, "'t':'LEASE'");
+        if (resets > 0) b.lease = 0;
+        ask_page(&b, resets > 0 ? "'records':[{'seq':1},{'seq':2}]" : "'records':[{'seq':2}]");
+    }
+}
+
+Test(follow, a_late_commit_counts_unless_the_consumer_was_reset)
+{
+    expect_late_commit(PREFIX, "reset", PREFIX ",'consumer':'c','position':'start'");
+}
+
+Test(follow, a_late_commit_in_one_stream_counts_unless_the_consumer_was_reset)
+{
+    expect_late_commit("'stream':'o/0'", "commit",
+                       "'stream':'o/0','consumer':'c','seq':0,'reset':true");
+}
+
+Test(follow, a_long_lease_lasts_unless_another_instance_takes_over)
+{
+    struct follower a = {&shop, "a", .target = "'stream':'o/0','lease_ms':20000,'from':2"},
+                    b = {&second, "b", .target = "'stream':'o/0'"};
+    append(0);
+    ask_page(&a, "'records':[{'seq':2}]");
+    for (int i = 0; i < 15; i++, cluster_advance(1000))
+        ask_page(&b, "'lease':0");
+    receive(b.who, send_as(&b, "consume", "'take_over':true"), "'records':[{'seq':2}]");
+}
+
+Test(follow, waiting_readers_do_not_starve_a_consumer_or_each_other)
+{
+    enum { CONNECTIONS = 6, EACH = 100 };
+    struct talker idle[CONNECTIONS];
+    struct follower f = {&shop, "a", .target = PREFIX};
+    for (int i = 0; i < CONNECTIONS; i++) {
+        connect_with(&idle[i], &cluster, token, 1);
+        for (int k = 0; k < EACH; k++)
+            (void)SEND(&idle[i], "feed", "'prefix':'p%d'", i * EACH + k);
+    }
+    cluster_advance(1000);
+    append(0);
+    int64_t start_ms = now_ms();
+    receive(&shop, send_as(&f, "consume", "'limit':9"), "'records':[{},{}]");
+    cr_expect_lt(now_ms() - start_ms, 1000);
+    receive(&idle[CONNECTIONS - 1], 0, "'records':[]"); /* It was too many, and did not wait. */
+    for (int i = 0; i < CONNECTIONS; i++)
+        ws_close(&idle[i].ws);
+}
+
+static void connect_reader(struct talker *who, const char *command)
+{
+    char *text = namespace_token(&cluster, command);
+    connect_with(who, &cluster, text, 1);
+    free(text);
+}
+
+Test(follow, a_read_only_token_moves_only_its_own_consumers_and_creates_no_stream)
+{
+    struct talker reports, successor, other;
+    connect_reader(&reports, "add-token shop --read-only --label reports");
+    connect_reader(&successor, "add-token shop --read-only --label reports");
+    connect_reader(&other, "add-token shop --read-only");
+    append(0);
+    ASK(&shop, "commit", "'stream':'o/0','consumer':'billing','seq':0", "");
+    ASK(&shop, "reset", PREFIX ",'consumer':'billing','position':'start'", "");
+    ASK(&reports, "commit", "'stream':'o/0','consumer':'billing','seq':2", "'t':'DENIED'");
+    ASK(&reports, "consume", "'stream':'o/0','consumer':'billing','instance':'i'", "'t':'DENIED'");
+    ASK(&reports, "consume", PREFIX ",'consumer':'billing','instance':'i'", "'t':'DENIED'");
+    ASK(&reports, "commit", "'stream':'o/0','consumer':'own','seq':0", "");
+    ASK(&other, "commit", "'stream':'o/0','consumer':'own','seq':1", "'t':'DENIED'");
+    ASK(&successor, "commit", "'stream':'o/0','consumer':'own','seq':1", "'seq':1");
+    ASK(&shop, "commit", "'stream':'o/0','consumer':'own','seq':2", "'seq':2");
+
+    ASK(&reports, "commit", "'stream':'new','consumer':'own','seq':0", "'t':'DENIED'");
+    ASK(&reports, "commit", "'stream':'new','consumer':'own','seq':1", "'t':'FIELD'");
+    ASK(&reports, "consume", "'stream':'new','consumer':'own','instance':'i'", "'lease':0");
+    ASK(&shop, "list", "", "'streams':[{'name':'o/0'}]");
+    ws_close(&reports.ws);
+    ws_close(&successor.ws);
+    ws_close(&other.ws);
 }
 
 /* ---- restores ---- */
@@ -415,7 +507,9 @@ Test(follow, a_seq_with_an_epoch_works_exactly_if_the_restores_kept_it)
         back_up(&backups);
         append_all();
         restore(&backups, 16);
-        ASK(&shop, "follow", "'stream':'o/0','from':9", "'t':'GONE'");
+        cr_assert_eq(cluster_parley(&cluster, NULL, "restore confirm app/shop"), 0);
+        cluster_advance(100);
+        ASK(&shop, "follow", "'stream':'o/0','from':9", "'t':'GONE','reason':'restored'");
         append_all();
         ASK(&shop, "read", "'stream':'o/0','from':3,'epoch':1,'limit':1", "'records':[{'seq':3}]");
         ASK(&shop, "commit", "'stream':'o/0','consumer':'c','seq':2,'epoch':1", "'seq':2");
@@ -425,6 +519,35 @@ Test(follow, a_seq_with_an_epoch_works_exactly_if_the_restores_kept_it)
         ASK(&shop, "retention", "'stream':'o/0','trim':4,'epoch':1", gone);
         ASK(&shop, "read", "'stream':'o/1','from':2,'epoch':1", "'t':'GONE','common':0");
     }
+}
+
+Test(follow, a_bare_seq_is_refused_after_a_restore_until_the_operator_confirms)
+{
+    const char *refused = "'t':'GONE','reason':'unconfirmed'";
+    struct dir backups;
+    char *out = NULL;
+    append(0);
+    back_up(&backups);
+    append(0);
+    restore(&backups, 16);
+    append(0);
+    append(0);
+    ASK(&shop, "read", "'stream':'o/0','from':5", refused);
+    ASK(&second, "commit", "'stream':'o/0','consumer':'c','seq':4", refused);
+    ASK(&shop, "retention", "'stream':'o/0','trim':5", refused);
+    ASK(&shop, "append", "'stream':'o/0','records':[''],'expect':6", refused);
+    ASK(&shop, "read", "'stream':'o/0','from':1", "'last':6");
+    CALL(&shop, "read", "'last':6", "'stream':'o/0','from':5,'epoch':%lld", number("epoch"));
+
+    cr_assert_eq(cluster_parley(&cluster, &out, "restore confirm"), 0);
+    cr_expect(strstr(out, "app/shop") != NULL && strstr(out, "signed-tokens") != NULL, "%s", out);
+    free(out);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "restore confirm signed-tokens"), 0);
+    cr_expect_neq(cluster_parley(&cluster, NULL, "restore confirm app/typo"), 0);
+    ASK(&shop, "read", "'stream':'o/0','from':5", refused);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "restore confirm --all"), 0);
+    cluster_advance(100);
+    ASK(&second, "read", "'stream':'o/0','from':5", "'records':[{},{}]");
 }
 
 Test(follow, a_prefix_position_survives_a_restore_into_more_partitions)

@@ -122,7 +122,7 @@ Test(expiry, a_silenced_user_can_write_again_without_reconnecting)
 {
     cr_assert_eq(cluster_parley(&cluster, NULL, "user mute u/bob1 --hours 1"), 0);
     scene_connect(&bob, "bob#");
-    cluster_set_clock_forward(HOUR - 2 * SECOND);
+    cluster_skip_time(HOUR - 2 * SECOND);
     submit(&bob, "send", MESSAGE ",'key':'before'");
     cr_expect_eq(status_of(&bob), 423);
     cluster_advance(3 * SECOND);
@@ -133,7 +133,7 @@ Test(expiry, a_silenced_user_can_write_again_without_reconnecting)
 Test(expiry, an_invitation_lasts_seven_days)
 {
     char *code = invite(&response, "--uses 2");
-    cluster_set_clock_forward(7 * DAY - 2 * SECOND);
+    cluster_skip_time(7 * DAY - 2 * SECOND);
     cr_expect_eq(join(&response, code, "Max", ""), 200);
     cluster_advance(3 * SECOND);
     cr_expect_eq(join(&response, code, "Zoe", ""), 410);

@@ -114,7 +114,7 @@ static void set_up(void)
     serve_keys();
     read_redirect();
     value_after("nonce=", nonce);
-    cluster_set_clock_forward(CACHE_MS + 1000);
+    cluster_skip_time(CACHE_MS + 1000);
     visit("/v1/oidc/back?code=c&state=", value_after("state=", state),
           value_after("set-cookie: ", cookie));
 }

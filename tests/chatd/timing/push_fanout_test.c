@@ -263,7 +263,7 @@ Test(push_fanout, late_messages_are_dropped_and_counted)
 {
     bobs_down = true;
     announce(1, "waiting");
-    cluster_set_clock_forward(PUSH_OLD_MS);
+    cluster_skip_time(PUSH_OLD_MS);
     serve(QUIET_MS);
     bobs_down = false;
     serve(QUIET_MS);
@@ -272,7 +272,7 @@ Test(push_fanout, late_messages_are_dropped_and_counted)
 
     unsigned long before = dropped_count();
     mention_all(1, "unseen");
-    cluster_set_clock_forward(PUSH_OLD_MS);
+    cluster_skip_time(PUSH_OLD_MS);
     serve(QUIET_MS);
     expect_sent("unseen", 0);
     cr_expect_eq(dropped_count(), before + 1);
@@ -381,7 +381,7 @@ Test(push_fanout, a_late_mention_notifies_only_its_users_and_only_once)
     must("eve#", "push.set", "'rule':'all'");
     must("bob#", "push.set", "'rule':'mentions'");
     json_int_t seq = post_draft();
-    cluster_set_clock_forward(PUSH_OLD_MS);
+    cluster_skip_time(PUSH_OLD_MS);
     request_about("send", "'c':'$C','key':'e','k':'edit','b':{'text':'edited'},'re'", seq);
     for (int i = 0; i < 2; i++)
         request_about("mention.send", "'c':'$C','users':['bob#'],'s'", seq);

@@ -71,7 +71,7 @@ void scene_keep(const char *field)
 
 void scene_move_clock(int64_t ms)
 {
-    cluster_set_clock_forward((uint64_t)ms);
+    cluster_skip_time((uint64_t)ms);
     json_object_clear(tokens);
 }
 

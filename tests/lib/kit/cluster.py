@@ -136,11 +136,12 @@ class Cluster:
         return User(name, cli("token", name, "--secret", self.secret, build=self.build).ok().stdout.strip())
 
 
-def extra_front(later: Callable[..., object], port: int, *more: object, build: Path = BUILD) -> None:
+def extra_front(later: Callable[..., object], port: int, *more: object, build: Path = BUILD,
+                ops: str | None = None) -> None:
     """Add a front-end to the `parley dev` cluster. `later` registers its cleanup."""
     cluster = Cluster(build)
     later(cluster.close)
-    cluster.front(1, *more, listen=f"127.0.0.1:{port}", ops=None, nodes=at(1), key=f"HS256::{DATA}/secret")
+    cluster.front(1, *more, listen=f"127.0.0.1:{port}", ops=ops, nodes=at(1), key=f"HS256::{DATA}/secret")
 
 
 @contextlib.contextmanager

@@ -47,6 +47,7 @@ class OneNodeCase(ClusterCase):
         self.cluster.start(1)
         result = self.parley("restore", *words, "--nodes", at(1)).ok()
         watch("status").ok()
+        self.parley("restore", "confirm", "--all").ok()
         self.cluster.front(1, nodes=at(1))
         return result
 

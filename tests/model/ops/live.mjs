@@ -96,7 +96,12 @@ export default {
             const client = t.client(user);
             const full = mayRefuse(409, chat.members.size > 6, 'the call may be full');
             const rules = needsWriter(chat, user, needsGroup(chat), full);
-            const ok = await t.request(client, 'call.join', { c: chat.id }, rules);
+            const ok = await t.request(
+                client,
+                'call.join',
+                { c: chat.id, keep_unread: false },
+                rules,
+            );
             if (!ok) return;
             if (!client.connection.closed) client.connection.call = chat;
             if (!chat.events.has(ok.seq)) {

@@ -60,10 +60,16 @@ async function post(t, chat, user, fields, rules, { audit, ...details }) {
             startFollowing(root, user, mentioned);
     };
     const identity = numbered ? { n } : { key: t.name('key') };
-    const ok = await t.request(client, 'send', { c: chat.id, ...identity, ...fields }, rules, {
-        onReply,
-        audit,
-    });
+    const ok = await t.request(
+        client,
+        'send',
+        { c: chat.id, ...identity, keep_unread: false, ...fields },
+        rules,
+        {
+            onReply,
+            audit,
+        },
+    );
     if (!ok) return null;
     if (chat.members.size === 0) for (const member of chat.pair ?? []) chat.add(member, 0);
     return record(t, chat, { s: ok.s, k: fields.k, user, b: fields.b, ...details });
@@ -159,7 +165,7 @@ async function sendMessage(t, { chat, user, root = null, file = null, plain = fa
         t,
         chat,
         user,
-        { k: 'msg', b, ment, th: root?.s, media, broadcast, keep_unread: keepUnread || undefined },
+        { k: 'msg', b, ment, th: root?.s, media, broadcast, keep_unread: keepUnread },
         rules,
         details,
     );

@@ -2,7 +2,7 @@
 import { askBoth, validClient } from '../barriers.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { Client, User } from '../reference.mjs';
-import { needsOrgAdmin, refuse, seesPerson } from '../rules.mjs';
+import { mayRefuse, needsOrgAdmin, refuse, seesPerson } from '../rules.mjs';
 import { freshToken } from './connections.mjs';
 
 function blocking(op, weight, method) {
@@ -115,6 +115,19 @@ export default {
                     'me.get differs',
                     user.id,
                 );
+            });
+        },
+    },
+
+    'chat.direct': {
+        weight: 1,
+        readOnly: true,
+        async run(t, { user = t.choose.actor(), other = t.random.pick(t.choose.actors) }) {
+            const restricted = t.world.people !== 'all' || user.rank === 'guest';
+            const rules = [mayRefuse(422, restricted, 'maybe a stranger')];
+            await t.poll(user, 'chat.direct', { to: other.id }, rules, ({ c }) => {
+                expect(seesPerson(t.world, user, other), 'chat.direct finds a stranger', other.id);
+                expectEqual(c, `d/${[user.id, other.id].sort().join('/')}`, 'chat.direct differs');
             });
         },
     },

@@ -441,17 +441,17 @@ describe('G14', { concurrency: 20 }, () => {
             const [s] = await sayMany(reader, c, 1, () => fields);
             return (await ask(reader, 'chat.get', { c })).read === s;
         };
-        assert.equal(await send({ keep_unread: true }), true);
+        assert.equal(await send({}), true);
         await say(sender, c, 'unseen');
-        assert.equal(await send({ keep_unread: true }), false);
-        assert.equal(await send({}), true, 'as clients of version 0.4 expect');
+        assert.equal(await send({}), false);
+        assert.equal(await send({ keep_unread: false }), true);
     });
 
     test('starting a group call reads nothing', async () => {
         const scene = await Scene.create('group DM');
         const { c, sender, reader } = scene;
         const s = await say(sender, c, 'unseen');
-        await ask(reader, 'call.join', { c, ...reader.mentions.sendFields });
+        await ask(reader, 'call.join', { c });
         await scene.expectRead(s, 0, false);
     });
 

@@ -1,4 +1,4 @@
-/* tests/web/app/https.test.mjs -- what `parley dev --tls --host NAME` prints works in a browser that
+/* tests/web/app/https.test.mjs -- what `parley dev --host NAME` prints works in a browser that
  * trusts its authority, and in no other. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
@@ -22,7 +22,7 @@ const launch = () =>
     });
 
 before(async () => {
-    cluster = await Cluster.dev({ nodes: 3, options: ['--tls', '--host', 'localhost'] });
+    cluster = await Cluster.dev({ nodes: 3, options: ['--host', 'localhost'] });
     links = cluster.output.match(/https:\/\/localhost:\d+\/#token=\S+/g);
 });
 

@@ -32,7 +32,8 @@ before(async () => {
     for (let n = 0; n < CHANNELS; n++)
         ({ c } = await alice.ask('chat.new', { key: `${n}`, title: `team-${n}`, users: ['bob'] }));
     await writeMany(alice, c, lines('old', 60));
-    await writeMany(bob, c, lines('mine', 150));
+    await writeMany(bob, c, lines('mine', 149));
+    await bob.ask('mark', { c, read: (await bob.say(c, 'mine 149.')).s });
     page = await pages.tab(await newContext(pages.browser, PHONE), 'bob');
     await page.goto(await pages.cluster.link(1, 'bob'));
     await row().click();

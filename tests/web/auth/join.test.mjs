@@ -51,7 +51,7 @@ test('the founder names the organization, gets a link and is in #general', async
     await fill(zoe, { password: 'correct horse' });
     await press(zoe, 'Create organization');
     teamLink = await zoe.getByLabel('Link', { exact: true }).inputValue();
-    await zoe.getByText('admin/quickstart --tls --host NAME').waitFor();
+    await zoe.getByText('admin/quickstart --host NAME').waitFor();
     await checkAccessibility(zoe);
     await press(zoe, 'Go to #general');
     await inGeneral(zoe);

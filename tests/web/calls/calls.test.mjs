@@ -84,7 +84,6 @@ function device(me, dev) {
     const readAll = (c) => inbox.read(c, inbox.rows.get(c).head);
     const client = { me, dev, session, inbox, readAll, emit() {} };
     client.blocks = { users: new Set() };
-    client.mentions = { sendFields: {} };
     const calls = new Calls(client, {
         open: async () => ({ getTracks: () => [] }),
         peer: (servers, stream, on) => new Peer(on),

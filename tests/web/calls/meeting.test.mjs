@@ -98,7 +98,6 @@ async function join(u, d = 'phone') {
         whyNot: (refusal) => refusal.t,
     };
     const client = { me: u, dev: d, session, blocks: { users: new Set() } };
-    client.mentions = { sendFields: {} };
     client.emit = () => {};
     const meeting = new Meeting(client, kit, C, () => {});
     devices.push({ u, d, meeting });

@@ -159,6 +159,8 @@ export class Services {
             config += server
                 .replace('listen 443', `listen 127.0.0.1:${port}`)
                 .replace(/\/etc\/parley\/\w+\.pem/g, this.cluster.path('good.pem'))
+                .replace(/proxy_ssl.*/g, '')
+                .replace('https://chatd', 'http://chatd')
                 .replace('location / {', '$& proxy_bind 127.0.0.2;')
                 .replace(from, to)
                 .replace('CLOSED', this.closed);

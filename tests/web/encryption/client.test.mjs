@@ -332,7 +332,7 @@ test('a bot is a member, keeps its keys in its file, and answers once', LIMIT, a
     await assert.rejects(bot.send(group, 'secret plain'), /option `encryption: true`/);
     const next = bot.messages().next();
     alice.say(group, 'secret unheard');
-    await expect(() => unreadable, ['unavailable']);
+    await expect(() => unreadable, ['unavailable', 'unavailable']); // The question is still unread.
     bot.close();
     assert.equal((await next).done, true);
 });

@@ -148,7 +148,11 @@ test('the packed library needs its peers, and a bot survives being killed', LIMI
     lost.close();
     const recovered = world.bot('echo', { store: new Memory(), recoveryKey });
     alice.say(c, 'secret again');
-    assert.equal((await recovered.messages().next()).value.text, 'secret again');
+    // The bot may have been killed before it had marked its last messages as read.
+    for await (const { text } of recovered.messages()) {
+        if (text === 'secret again') break;
+        assert.match(text, /^secret \d$/);
+    }
     recovered.close();
 });
 

@@ -6,7 +6,7 @@ import net from 'node:net';
 import { until } from '../../lib/until.mjs';
 
 const HEAD_BYTES = 13;
-const TXN = 3;
+const TXNS = [3, 17]; // Without and with a deadline.
 
 export class StoreGate {
     #wanted;
@@ -40,7 +40,7 @@ export class StoreGate {
             while (rest.length >= HEAD_BYTES && rest.length >= HEAD_BYTES + rest.readUInt32LE()) {
                 const frame = rest.subarray(0, HEAD_BYTES + rest.readUInt32LE());
                 rest = rest.subarray(frame.length);
-                if (this.#wanted && frame[4] === TXN && frame.includes(this.#wanted.text)) {
+                if (this.#wanted && TXNS.includes(frame[4]) && frame.includes(this.#wanted.text)) {
                     this.#wanted.release = () => node.write(frame);
                     this.#wanted = undefined;
                 } else node.write(frame);

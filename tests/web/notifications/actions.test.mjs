@@ -120,7 +120,10 @@ test('if Mark as read fails, the notification comes back', async () => {
     assert.deepEqual(texts(), ['Ann: Tea?']);
     responses = {};
     await click('read');
-    assert.deepEqual([texts(), sent('mark.range')[1]], [[], { c, th: 2, from: 7, to: 7 }]);
+    assert.deepEqual(
+        [texts(), sent('mark.range')[1]],
+        [[], { c, th: 2, from: 7, to: 7, if_epoch: 1 }],
+    );
 });
 
 test('a reply that cannot be sent says so, and is retried with the same key', async () => {
@@ -132,7 +135,7 @@ test('a reply that cannot be sent says so, and is retried with the same key', as
     await happen('sync');
     await happen('sync');
     const [{ key }] = sent('send');
-    const send = { c, key, k: 'msg', b: { text: 'Yes' }, th: 2, keep_unread: true };
+    const send = { c, key, k: 'msg', b: { text: 'Yes' }, th: 2, keep_unread: true, if_epoch: 1 };
     assert.deepEqual([sent('send'), texts()], [[send, send, send], []]);
 });
 

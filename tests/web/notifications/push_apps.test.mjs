@@ -142,7 +142,7 @@ describe('an app', { concurrency: true }, () => {
         assert.deepEqual(google.data, { c: 'd/dan/finn', badge: '1', read: '1' });
         assert.equal(google.priority, 'NORMAL');
 
-        const { s } = await dan.say('d/dan/eve', 'An answer reads it, too');
+        const { s } = await dan.say('d/dan/eve', 'This answer reads it', { keep_unread: false });
         assert.deepEqual((await fcm.next(tablet)).data, {
             c: 'd/dan/eve',
             badge: '0',

@@ -208,21 +208,21 @@ bothChats('an unpaired surrogate is refused', async (scene) => {
     await scene.fails(scene.write('\ud800'), { t: 'FIELD' });
 });
 
-bothChats('an unknown recipient causes one warning', async (scene) => {
-    await cluster.user('known').ask('me.set', { name: 'Known' });
+bothChats('a signed token may write to a user who has not connected yet', async (scene) => {
     await scene.open();
-    for (const to of ['known', `d/${scene.name}/new`, 'general', 'general'])
-        await scene.write('x', to);
-    assert.equal(scene.driver.warnings.length, 1);
-    assert.match(scene.driver.warnings[0], /no known user has the id "general"/);
+    for (const to of [`d/${scene.name}/new`, 'later', 'later']) await scene.write('x', to);
+    assert.deepEqual(scene.driver.warnings, []);
 });
 
 bothChats("a public channel's name is refused as a recipient", async (scene) => {
     const title = `Lobby-${scene.name}`;
     const fields = { key: title, title, settings: { join: 'open' } };
-    const { c } = await cluster.user('known').ask('chat.new', fields);
+    await cluster.user('known').ask('chat.new', fields);
     await scene.open();
-    await scene.fails(scene.write('x', title.toLowerCase()), { t: 'FIELD', message: RegExp(c) });
+    await scene.fails(scene.write('x', title.toLowerCase()), {
+        t: 'FIELD',
+        message: /name of a channel/,
+    });
 });
 
 bothChats('file transfers survive outages', async (scene) => {

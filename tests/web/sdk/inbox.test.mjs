@@ -119,7 +119,8 @@ test('the sum has what one wants to be told: of muted chats only what mentions o
     inbox.event({ c: 'c/2', s: 2, k: 'msg' }, { mentioned: true });
     inbox.event({ c: 'c/5', s: 2, k: 'msg' }, { mine: true });
     inbox.mine('c/1', { mute: true });
-    assert.equal(inbox.unread(999), 2);
+    assert.equal(inbox.unread(999), 2 + 1, 'writing reads nothing');
+    inbox.mine('c/5', { unseen: false });
     inbox.take({ chats: [row('c/3', 1, { unread: 11, mute: true })] });
     assert.equal(inbox.muted(inbox.rows.get('c/3'), 2000), true);
 });

@@ -88,6 +88,7 @@ beforeEach(() => {
     sockets = [];
     asked = [];
     answers = { hello: () => ({ user: 'bot', epoch: 1, alt: [], back_ms: 100, feat: FEATURES }) };
+    answers['chat.direct'] = ({ to }) => ({ c: C, user: to });
 });
 afterEach(() => mock.reset());
 

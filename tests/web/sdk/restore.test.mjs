@@ -41,8 +41,8 @@ async function finishPythonBot(name) {
     for (const text of ['first', 'second']) await zoe.say(c, text);
     bot.stdin.end();
     assert.deepEqual(await once(bot, 'exit'), [0, null]);
-    const { ev } = await zoe.ask('hist', { c, from: 3 });
-    return ev.map(({ b, re, th }) => [b.text, re ?? th]);
+    const { ev } = await zoe.ask('hist', { c, from: 1 });
+    return ev.slice(2).map(({ b, re, th }) => [b.text, re ?? th]);
 }
 
 before(async () => {

@@ -48,7 +48,7 @@ for (const Driver of DRIVERS) {
     test(`${name}: a retry does not undo what was decided meanwhile`, LIMIT, async (t) => {
         const [driver, c] = [new Driver(t), await newGroup(name)];
         const url = await loseResponse(t, 'chat.add', async () => {
-            await until(async () => (await members(c)).includes('bob'));
+            await until('Bob is added', async () => (await members(c)).includes('bob'));
             await ann.ask('chat.kick', { c, users: ['bob'] });
         });
         await driver.open('Parley', url, cluster.token('ann'));
@@ -61,7 +61,7 @@ for (const Driver of DRIVERS) {
             const [driver, stream] = [new Driver(t), `${name}-${key}`];
             const last = async () => (await shop.ask('stream.info', { stream })).last;
             const url = await loseResponse(t, 'stream.append', async () => {
-                await until(async () => (await last()) === 1);
+                await until('it is stored', async () => (await last()) === 1);
                 await shop.ask('stream.delete', { stream });
             });
             await driver.open('Streams', url, namespace);

@@ -96,7 +96,7 @@ both('a misspelled option is an error', async (client, stream) => {
 both('a stalled follower fetches nothing and misses nothing', async (client, stream, t) => {
     let polls = 0;
     const url = await faultyProxy(t, cluster.origin(), (op) =>
-        op === 'stream.follow' && ++polls === 3 ? 'lose' : undefined,
+        op === 'stream.consume' && ++polls === 3 ? 'lose' : undefined,
     );
     const follower = await open(t, client.constructor, url);
     await follower.call('follow', [stream], { consumer: 'billing' });

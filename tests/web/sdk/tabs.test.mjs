@@ -90,21 +90,6 @@ test('what a tab left unsent is sent by one that lives, once, and only after it 
     living.client.session.stop();
 });
 
-for (const tracking of [true, false])
-    test(`a closed tab's messages are sent with keep_unread: ${tracking}`, async () => {
-        const send = mock.method(model, 'send');
-        const [closed, living] = [await openTab(), await openTab()];
-        living.client.mentions.tracking = tracking;
-        write(closed, 'unsent');
-        closed.crash();
-        living.client.start();
-        inherit(living.client, living.navigator.locks);
-        await pass(12000);
-        assert.deepEqual(stored(), ['unsent']);
-        assert.equal(send.mock.calls[0].arguments[1].keep_unread ?? false, tracking);
-        living.client.session.stop();
-    });
-
 /* A tab of the browser is loaded, and again if it asks for that. Returns the last one. */
 async function load(own) {
     for (let loads = 1; ; loads++) {

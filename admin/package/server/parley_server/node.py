@@ -1,4 +1,5 @@
 """Creates the daemons' settings, and starts this machine's node."""
+import re
 import shutil
 from pathlib import Path
 
@@ -46,6 +47,8 @@ def set_identity(folder: Path, number: int, address: str = "") -> None:
     """Point the settings in `folder` to the certificates that the agent renews, and to the node's address."""
     for settings, certificate in zip(("logd.ini", "chatd.ini", "parley.ini"), certificates_of(number)):
         change(folder / settings, {"cluster-cert": [f"{ETC}/{certificate}.pem"], "cluster-ca": [str(TRUSTED)]})
+    if re.fullmatch(rf"{ETC}/chat\d+\.pem", value(folder / "chatd.ini", "tls-cert")):
+        change(folder / "chatd.ini", {"tls-cert": [f"{ETC}/chat{number}.pem"]})
     change(folder / "logd.ini", {"node": [str(number)]})
     if address:
         change(folder / "logd.ini", {"client": [with_port(address, 7001)], "peer": [with_port(address, 7101)],

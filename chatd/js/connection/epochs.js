@@ -1,23 +1,30 @@
 /* epochs.js -- sends positions with their epoch, so that a restore cannot change their meaning. */
 
 const STREAMS_MAX = 100000; // In each of two generations.
+export const FIRST_EPOCH = 1; // No position is older.
 
 /**
  * @typedef {object} Known
  * @property {number} epoch
  * @property {number} highest - the highest position that the program got in that epoch
  * @property {boolean} read - whether the program may rely on records that it read
+ * @property {number[]} inHand - the positions in the record or event that it read last
  */
 
 /** @param {any} error */
 export const isRestore = (error) => error?.reason === 'restored';
 
-/** Remembers in which epoch the program got each stream's positions, for plain numbers. */
+/** Remembers in which epoch the program got the positions of each stream or chat. */
 export class Epochs {
     /** @type {Map<string, Known>} */
     recent = new Map();
     /** @type {Map<string, Known>} */
     older = new Map();
+
+    /** @param {() => number} currentEpoch */
+    constructor(currentEpoch) {
+        this.currentEpoch = currentEpoch;
+    }
 
     /** @param {string} stream */
     get(stream) {
@@ -29,16 +36,19 @@ export class Epochs {
      * @param {string} stream
      * @param {number} position
      * @param {number} [epoch]
+     * @param {number[]} [inHand] - set if the program has read the record
      */
-    note(stream, position, epoch, read = false) {
+    note(stream, position, epoch, inHand) {
         const known = this.get(stream);
+        const read = inHand !== undefined;
         if (known && known.epoch === epoch) {
             known.highest = Math.max(known.highest, position);
             known.read ||= read;
+            known.inHand = inHand ?? known.inHand;
         } else if (epoch && (read || !known?.read)) {
             if (this.recent.size >= STREAMS_MAX)
                 [this.older, this.recent] = [this.recent, new Map()];
-            this.recent.set(stream, { epoch, highest: position, read });
+            this.recent.set(stream, { epoch, highest: position, read, inHand: inHand ?? [] });
         }
     }
 
@@ -49,6 +59,24 @@ export class Epochs {
     reported(stream) {
         const known = this.get(stream);
         if (known) known.read = false;
+    }
+
+    /**
+     * Returns the epoch of positions that this instance has given to the program. After a restore, a
+     * number from the program's database may equal a new one, so only the record in hand gets the new
+     * epoch.
+     * @param {string} stream
+     * @param {number[]} positions
+     */
+    of(stream, positions) {
+        const known = this.get(stream);
+        if (!known || positions.length === 0) return undefined;
+        const { epoch, highest, inHand } = known;
+        const isReused = epoch !== FIRST_EPOCH && epoch === this.currentEpoch();
+        const isKnown = positions.every((one) =>
+            isReused ? inHand.includes(one) : one <= highest,
+        );
+        return isKnown ? epoch : undefined;
     }
 
     /**
@@ -70,8 +98,9 @@ export class Epochs {
             throw new TypeError(
                 `"${value}" is neither an integer nor a cursor of the stream "${stream}"`,
             );
-        const known = this.get(stream);
-        const isKnown = known && value > after && value - after <= known.highest;
-        return isKnown ? { [name]: value, epoch: known.epoch } : { [name]: value };
+        // As a start or a trim, the program may pass either a record that it got, or the next one.
+        const epoch =
+            value > after && (this.of(stream, [value - after]) ?? this.of(stream, [value]));
+        return epoch ? { [name]: value, epoch } : { [name]: value };
     }
 }

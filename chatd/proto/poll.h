@@ -1,0 +1,12 @@
+/* chatd/proto/poll.h -- the format of a poll (PROTOCOL.md, "Polls"). Tests: actions_test. */
+#ifndef CHATD_PROTO_POLL_H_
+#define CHATD_PROTO_POLL_H_
+
+#include "chatd/proto/args.h"
+
+/* Returns 0 if the text is not that of a poll. */
+unsigned poll_options_count(struct slice text);
+/* Refuse the field `b` if it claims to be a poll, and no client could show it as one. */
+void poll_validate(struct args *args);
+
+#endif /* CHATD_PROTO_POLL_H_ */
