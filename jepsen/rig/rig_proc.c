@@ -134,7 +134,8 @@ static int args_start(struct rig *rig, unsigned who, const char *ending, struct 
     rig_path(rig, who, ".shim", page);
     snprintf(preload, sizeof(preload), "LD_PRELOAD=%s/parley-shim.so", rig->programs);
     snprintf(shared, sizeof(shared), "%s=%s", SHIM_PAGE_ENV, page);
-    char *envs[] = {preload, shared, NULL};
+    /* The clients are in another network namespace. Version 0.5 would refuse this as an option. */
+    char *envs[] = {preload, shared, "CHATD_PLAIN_HTTP=any", NULL};
     struct proc_start start = {.argv = args->argv,
                                .envs = envs,
                                .log = log,

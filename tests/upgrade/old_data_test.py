@@ -137,6 +137,7 @@ class WithBackup(Archive):
         cli("restore", *self.site.backup, *objects, "--nodes", at(*self.site.nodes), build=TESTED).ok()
         self.site.restored = True
         self.site.wait_until_healthy()
+        cli("restore", "confirm", "--all", "--nodes", at(*self.site.nodes), build=TESTED).ok()
         self.site.start_front()
         self.assert_restored()
         self.check_encryption_policy()

@@ -1,14 +1,15 @@
 """The order service of admin/docs/streams.md survives everything that operators do.
 
-Two instances and a customer run from release 0.5 on, and the seed orders the operator's actions. A seed fails if an
-instance exits, the customer gets an undocumented error, a read model differs from the log, or a paid order is not
-shipped exactly once.
+Two instances and a customer run from release 0.5 on, and the seed orders the operator's actions. Instance 1 keeps the
+program and the library of 0.5; the others get today's after the servers. A seed fails if an instance exits, the
+customer gets an undocumented error, a read model differs from the log, or a paid order is not shipped exactly once.
 """
 import contextlib
 import itertools
 import os
 import random
 import re
+import runpy
 import signal
 import sqlite3
 import sys
@@ -18,25 +19,23 @@ from pathlib import Path
 
 from kit import BUILD, SEED, SOAK, TOP, ClusterCase, Repeating, at, cli, main, until, watch
 
-LIBRARY = TOP / "chatd/python"
-sys.path.insert(0, str(LIBRARY))
-from parley_client import Refused, Streams  # noqa: E402
-
 OLD = TOP / "build" / "b90fab4"
+SOURCES = {OLD: OLD / "source", BUILD: TOP}
 NODES = at(1, 2, 3)
 URLS = [f"http://{at(1000 + number)}" for number in (1, 2)]
 MEMBERS = {"node": (1, 2, 3), "front": (1, 2), "instance": (1, 2)}
 
 
-def connect():
-    return Streams(URLS, Path("token").read_text, patience=300)
+def connect(build):
+    library = runpy.run_path(str(SOURCES[build] / "chatd/python/parley_client.py"))
+    return library["Streams"](URLS, Path("token").read_text, patience=300)
 
 
 class Customer:
     """Changes orders and pays for them. Each change names the record that it was based on."""
 
     def __init__(self, seed):
-        self.random, self.streams, self.lock = random.Random(seed), connect(), threading.Lock()
+        self.random, self.streams, self.lock = random.Random(seed), connect(OLD), threading.Lock()
         self.open, self.orders = [], []
         self.written = []  # The acknowledged records: the epoch of the preceding read, key and text.
         self.error = None
@@ -46,7 +45,7 @@ class Customer:
             try:
                 self.change(number)
             except Exception as error:
-                if not isinstance(error, Refused) or error.t not in ("HEAD", "GONE"):
+                if getattr(error, "t", None) not in ("HEAD", "GONE"):
                     self.error = error
 
     def change(self, number):
@@ -67,23 +66,22 @@ class Customer:
 class Orders(ClusterCase):
     def story(self, seed):
         self.random, self.instances, self.log, self.backups = random.Random(seed), {}, {}, 0
-        self.builds = {(kind, number): OLD for kind in ("node", "front") for number in MEMBERS[kind]}
-        page = (TOP / "admin/docs/streams.md").read_text()
-        Path("orders.py").write_text(re.search(r"`orders.py`:\n\n```python\n(.*?)```", page, re.S)[1])
-        os.environ.update(PARLEY_NODES=NODES, PARLEY_URL=",".join(URLS), PYTHONPATH=str(LIBRARY))
+        self.builds = {(kind, number): OLD for kind, numbers in MEMBERS.items() for number in numbers}
+        os.environ.update(PARLEY_NODES=NODES, PARLEY_URL=",".join(URLS))
         self.cluster.build = OLD
         self.start("node")
         self.cluster.init(NODES, "--partitions", 4)
         self.new_token("create", "--throttle", "off")
         self.start("front")
         self.start("instance")
-        self.customer, self.streams = Customer(seed), connect()
+        self.customer, self.streams = Customer(seed), connect(OLD)
         actions = [(self.restart, *order) for order in itertools.permutations(MEMBERS)]
         actions += [(self.retention,), (self.rotate,), (self.overlap_tokens,), (self.restore,)]
         self.random.shuffle(actions)
         # A second restore of one backup rebuilds the read models, which needs all records.
         actions.insert(self.random.randint(0, actions.index((self.retention,))), (self.restore, 2))
-        with Repeating(self.customer.step, pause=0.05), contextlib.closing(self.customer.streams):
+        with Repeating(self.customer.step, pause=0.05), contextlib.ExitStack() as ending:
+            ending.callback(lambda: self.customer.streams.close())
             for action, *arguments in [(self.restart, "front", "node"), (self.upgrade,), *actions]:
                 self.work()
                 print(f"seed {seed}:", action.__name__, *arguments, flush=True)
@@ -103,8 +101,12 @@ class Orders(ClusterCase):
                 front = self.cluster.front(number, build=self.builds[kind, number], nodes=NODES, workers=1, wait=False)
                 front.listens(at(1000 + number))
             else:
-                self.instances[number] = self.cluster.spawn(f"orders-{number}", sys.executable, "-B", "orders.py",
-                                                            "serve", f"{number}.db")
+                source, program = SOURCES[self.builds[kind, number]], Path(f"orders_{number}.py")
+                page = (source / "admin/docs/streams.md").read_text()
+                program.write_text(re.search(r"`orders.py`:\n\n```python\n(.*?)```", page, re.S)[1])
+                self.instances[number] = self.cluster.spawn(
+                    f"orders-{number}", "env", f"PYTHONPATH={source}/chatd/python", sys.executable, "-B", program,
+                    "serve", f"{number}.db")
 
     def stop(self, kind, *numbers, gently=False):
         self.check_alive()
@@ -139,7 +141,7 @@ class Orders(ClusterCase):
             self.start(kind, *chosen[kind])
 
     def upgrade(self):
-        for member in self.builds:
+        for member in [member for member in self.builds if member != ("instance", 1)]:
             self.stop(*member)
             self.builds[member] = BUILD
             self.start(*member)
@@ -147,6 +149,8 @@ class Orders(ClusterCase):
         self.cluster.build = BUILD
         watch("cluster", "upgrade", build=BUILD).ok()  # A killed front-end counts until its session expires.
         with self.customer.lock:
+            self.customer.streams.close()
+            self.customer.streams, self.streams = connect(BUILD), connect(BUILD)
             self.verify()
 
     def rotate(self):

@@ -2,7 +2,7 @@
 import { expect, expectEqual } from '../findings.mjs';
 import { needsMember, needsRole, notSilenced, refuse } from '../rules.mjs';
 import { latestEvents } from './exports.mjs';
-import { compose, record } from './messages.mjs';
+import { compose, recordAnswer } from './messages.mjs';
 
 const canRead = (user, { chat, s, deleted }) => [
     refuse(404, !chat.canRead(user, s), 'sent before the user joined'),
@@ -39,7 +39,7 @@ async function postButton(t) {
     const event = (await latestEvents(t, chat)).find((ev) => ev.b?.text?.startsWith(b.text));
     expect(event?.b.actions, 'a message with a button is not stored', `${markers}`);
     return Object.assign(
-        record(t, chat, { s: event.s, k: 'msg', user: hook, b: event.b, markers }),
+        recordAnswer(t, chat, { s: event.s, k: 'msg', user: hook, b: event.b, markers }),
         { hasButton: true },
     );
 }

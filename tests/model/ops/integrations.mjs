@@ -14,7 +14,7 @@ import {
 } from '../rules.mjs';
 import { addClient } from './connections.mjs';
 import { latestEvents } from './exports.mjs';
-import { compose, record } from './messages.mjs';
+import { compose, record, recordAnswer } from './messages.mjs';
 
 const MAX_BOTS = 3;
 const MAX_HOOKS = 3; // The limit applies to each kind.
@@ -45,10 +45,10 @@ async function install(t, chat, id, fields) {
 }
 
 /* Records a message whose request returns no seq. */
-async function recordPosted(t, chat, user, { b, markers }) {
+async function recordPosted(t, chat, user, { b, markers }, store = record) {
     const event = (await latestEvents(t, chat)).find((ev) => ev.b?.text === b.text);
     expect(event, 'a message from an integration is not stored', `${markers}`);
-    record(t, chat, { s: event.s, k: 'msg', user, b, markers });
+    store(t, chat, { s: event.s, k: 'msg', user, b, markers });
 }
 
 function remove(t, bot) {
@@ -325,7 +325,7 @@ export default {
                 channel: 'slash commands',
             });
             const calls = command.calls.splice(0).map((call) => [call.c, call.u, call.text]);
-            if (ok && isPublic) await recordPosted(t, chat, hook, message);
+            if (ok && isPublic) await recordPosted(t, chat, hook, message, recordAnswer);
             expectEqual(
                 calls,
                 ok ? [[chat.id, user.id, text]] : [],

@@ -85,6 +85,13 @@ export function record(t, chat, fields) {
     return event;
 }
 
+/* An app's answer marks only itself as read. */
+export function recordAnswer(t, chat, fields) {
+    const event = record(t, chat, { ...fields, keepUnread: true });
+    chat.see(event.user, event.s, event.s);
+    return event;
+}
+
 function chooseMentions(t, chat, user, root) {
     if (!t.random.chance(0.35)) return { mentioned: new Set() };
     if (t.world.userGroups.size > 0 && t.random.chance(0.3))

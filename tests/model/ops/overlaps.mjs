@@ -27,7 +27,7 @@ async function keepReading(t, { client, op, fields, options }, isOver) {
 /* Sends a message through both front-ends at once. Returns its event, unless it is refused. */
 async function sendTwice(t, chat, user, mayBeRemoved) {
     const message = compose(t, user);
-    const fields = { c: chat.id, key: t.name('key'), k: 'msg', b: message.b };
+    const fields = { c: chat.id, key: t.name('key'), k: 'msg', b: message.b, keep_unread: false };
     const replies = await askBoth(t, validClient(user), 'send', fields);
     const texts = replies.map(({ text }) => text);
     const line = `${user.name} sends ${message.markers} to ${chat.id} -> ${texts}`;

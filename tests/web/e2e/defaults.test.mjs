@@ -127,8 +127,10 @@ for (const Driver of DRIVERS) {
             await assert.rejects(driver.call('send', [to, 'x']), { message: /no user matches/ });
         const nobody = `d/${['nobody', bot.user].sort().join('/')}`;
         await assert.rejects(driver.call('send', [nobody, 'x']), { t: 'NOCHAT' });
-        const create = (users) =>
-            driver.call('request', ['chat.new', { key: 'call', title: 'On call', users }]);
+        const create = (users, fields = { key: 'call', title: 'On call', users }) =>
+            driver.child
+                ? driver.call('request', ['chat.new'], fields)
+                : driver.call('request', ['chat.new', fields]);
         await assert.rejects(create([login]), { message: /no user has the id anna/ });
         await create([JSON.parse(added).user]);
     });

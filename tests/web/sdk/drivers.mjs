@@ -13,12 +13,16 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 
-import { WebSocket } from '../../../chatd/js/connection/socket.js';
-import * as library from '../../../chatd/js/node.js';
+import { PREVIOUS_RELEASE, PREVIOUS_RELEASE_MISSING } from '../../lib/environment.mjs';
+
+const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
+const USES_PREVIOUS = process.env.USE_PREVIOUS_RELEASE && !PREVIOUS_RELEASE_MISSING;
+const SOURCE = USES_PREVIOUS ? `${PREVIOUS_RELEASE}/source/chatd` : pathOf('../../../chatd');
+const { WebSocket } = await import(`${SOURCE}/js/connection/socket.js`);
+const library = await import(`${SOURCE}/js/node.js`);
 
 globalThis.WebSocket = WebSocket;
 
-const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 export const bytes = (content) => ({ hex: Buffer.from(content).toString('hex') });
 
 function decode(value) {
@@ -94,7 +98,7 @@ class Python {
 
     constructor(t) {
         this.child = spawn('/usr/bin/python3', ['-B', '-S', '-X', 'utf8', pathOf('driver.py')], {
-            env: { ...process.env, PYTHONPATH: pathOf('../../../chatd/python') },
+            env: { ...process.env, PYTHONPATH: `${SOURCE}/python` },
             stdio: ['pipe', 'pipe', 'inherit'],
         });
         this.lines = createInterface(this.child.stdout)[Symbol.asyncIterator]();

@@ -1,25 +1,24 @@
 /* tests/web/sdk/stream_recovery.test.mjs -- the Streams class of both libraries through a restart, a
- * token rotation and a restore. With USE_PREVIOUS_RELEASE=1, the servers are those of 0.5. */
+ * token rotation and a restore. With USE_PREVIOUS_RELEASE=1, the libraries are those of 0.5. */
 import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 
 import { User } from '../../lib/client.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
-import { PREVIOUS_RELEASE, PREVIOUS_RELEASE_MISSING } from '../../lib/environment.mjs';
+import { PREVIOUS_RELEASE_MISSING } from '../../lib/environment.mjs';
 import { until } from '../../lib/until.mjs';
 import { DRIVERS } from './drivers.mjs';
 import { faultyProxy } from './faulty_proxy.mjs';
 
-const OLD = process.env.USE_PREVIOUS_RELEASE && PREVIOUS_RELEASE;
-const skip = OLD && PREVIOUS_RELEASE_MISSING;
+const skip = process.env.USE_PREVIOUS_RELEASE && PREVIOUS_RELEASE_MISSING;
 const OPTIONS = { timeout: 180000, skip };
 
 let cluster, token;
 
 before(async () => {
     if (skip) return;
-    cluster = await Cluster.start({ partitions: 1, build: OLD });
+    cluster = await Cluster.start({ partitions: 1 });
     await cluster.startFront(1);
     token = (await cluster.parley('namespace', 'create', 'shop')).trim();
 });
