@@ -34,12 +34,12 @@ struct prefix_position *prefix_position_start(struct task *task, bool included)
     return position;
 }
 
-bool prefix_cursor_is_before(const struct prefix_cursor *a, const struct prefix_cursor *b)
+bool prefix_cursor_covers(const struct prefix_cursor *a, const struct prefix_cursor *b)
 {
-    if (a->done != b->done) return a->done < b->done;
-    if (a->to != b->to || a->to == 0) return a->to < b->to;
+    if (a->done >= (b->to != 0 ? b->to : b->done)) return true;
+    if (a->done != b->done || a->to != b->to) return false;
     int order = feed_stream_order(a->stream, b->stream);
-    return order != 0 ? order < 0 : a->seq < b->seq;
+    return order != 0 ? order > 0 : a->seq >= b->seq;
 }
 
 /* ---- bytes ---- */

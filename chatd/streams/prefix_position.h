@@ -30,7 +30,9 @@ struct prefix_position {
 
 /* The position before all records, with all partitions or with none. */
 struct prefix_position *prefix_position_start(struct task *task, bool included);
-bool prefix_cursor_is_before(const struct prefix_cursor *a, const struct prefix_cursor *b);
+/* Whether a reader at `a` has certainly read all that one at `b` has. If two readers have made
+ * different passes, neither may cover the other. */
+bool prefix_cursor_covers(const struct prefix_cursor *a, const struct prefix_cursor *b);
 
 void prefix_position_encode(const struct prefix_position *position, struct buf *out);
 /* Returns NULL if the bytes are invalid. The result borrows from the reader. */

@@ -172,15 +172,19 @@ static int parse_reached(struct task *task, const struct lease_request *request,
                : ERR_LOCKED;
 }
 
-/* A request may arrive late or twice, so no cursor moves back. Returns whether any has moved. */
-static bool advance(struct prefix_position *position, const struct prefix_position *reached)
+/* A request may arrive late or twice, so no cursor moves back. If neither cursor covers the other,
+ * that of the lease's holder wins, because only its commits are acknowledged. Returns whether any
+ * cursor has moved. */
+static bool advance(struct prefix_position *position, const struct prefix_position *reached,
+                    bool holds_lease)
 {
     bool moved = false;
     for (unsigned i = 0; i < position->parts_count; i++) {
-        if (!position->cursors[i].included || !reached->cursors[i].included ||
-            !prefix_cursor_is_before(&position->cursors[i], &reached->cursors[i]))
-            continue;
-        position->cursors[i] = reached->cursors[i];
+        struct prefix_cursor *stored = &position->cursors[i];
+        const struct prefix_cursor *next = &reached->cursors[i];
+        if (!stored->included || !next->included || prefix_cursor_covers(stored, next)) continue;
+        if (!holds_lease && !prefix_cursor_covers(next, stored)) continue;
+        *stored = *next;
         moved = true;
     }
     return moved;
@@ -193,7 +197,7 @@ static int member_advance(struct task *task, const struct lease_request *request
     int err = parse_reached(task, request, &reached);
     if (err != 0) return err;
     own->next = reached->next;
-    (void)advance(own, reached);
+    (void)advance(own, reached, true);
     return 0;
 }
 
@@ -210,12 +214,12 @@ static int commit_late(struct task *task, const struct shared_state *state,
     struct db_txn *txn = app_txn(task, state->stream);
     struct prefix_position *unassigned = prefix_position_start(task, false);
     int err = shared_collect(task, state->unassigned, unassigned);
-    bool moved = advance(unassigned, reached);
+    bool moved = advance(unassigned, reached, false);
     for (unsigned i = 0; i < SHARED_INSTANCES_MAX && err == 0; i++) {
         if (state->slots[i].position.len == 0) continue;
         struct prefix_position *position = prefix_position_start(task, false);
         err = shared_collect(task, state->slots[i].position, position);
-        if (!advance(position, reached)) continue;
+        if (!advance(position, reached, false)) continue;
         moved = true;
         db_if_equals(txn, key_of(task, state, KIND_POSITION, i), state->slots[i].position);
         db_set(txn, key_of(task, state, KIND_POSITION, i), encode_stored(position, task_buf(task)));

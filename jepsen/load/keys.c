@@ -264,10 +264,10 @@ static void send_turn(struct visitor *v)
     if (actor->cursor == 0)
         visitor_ask(v, "chat.members", "\"c\":\"%s\"", v->chat);
     else
-        visitor_ask(
-            v, "send",
-            "\"c\":\"%s\",\"key\":\"%u\",\"k\":\"msg\",\"roster\":%lu,\"b\":{\"encrypted\":{}}",
-            v->chat, load_writer(v->load), actor->cursor);
+        visitor_ask(v, "send",
+                    "\"c\":\"%s\",\"key\":\"%u\",\"k\":\"msg\",\"keep_unread\":false,\"roster\":%"
+                    "lu,\"b\":{\"encrypted\":{}}",
+                    v->chat, load_writer(v->load), actor->cursor);
 }
 
 static void send_succeeded(struct visitor *v, json_t *ok)

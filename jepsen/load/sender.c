@@ -271,13 +271,14 @@ static bool say_attempt(struct sender *sender, enum attempt_kind kind, uint64_t 
         buf_put(&body, text, (size_t)bytes); /* Behind it. */
     }
     buf_u8(&body, 0);
-    bool asked = kind == ATTEMPT_VOID
-                     ? device_ask(sender->device, &attempt->ask, "send",
-                                  "\"c\":\"%s\",\"n\":%llu,\"k\":\"void\"", sender->chat,
-                                  (unsigned long long)n)
-                     : device_ask(sender->device, &attempt->ask, "send",
-                                  "\"c\":\"%s\",\"n\":%llu,\"k\":\"msg\",\"b\":%s", sender->chat,
-                                  (unsigned long long)n, (const char *)body.data);
+    bool asked =
+        kind == ATTEMPT_VOID
+            ? device_ask(sender->device, &attempt->ask, "send",
+                         "\"c\":\"%s\",\"n\":%llu,\"k\":\"void\"", sender->chat,
+                         (unsigned long long)n)
+            : device_ask(sender->device, &attempt->ask, "send",
+                         "\"c\":\"%s\",\"n\":%llu,\"k\":\"msg\",\"keep_unread\":false,\"b\":%s",
+                         sender->chat, (unsigned long long)n, (const char *)body.data);
     buf_free(&body);
     if (!asked) {
         free(attempt);

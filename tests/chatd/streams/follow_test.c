@@ -409,6 +409,27 @@ Test(follow, a_late_commit_counts_unless_the_consumer_was_reset)
     expect_late_commit(PREFIX, "reset", PREFIX ",'consumer':'c','position':'start'");
 }
 
+/* `a` has finished a short pass, and `b` is further along in a longer one. */
+Test(follow, a_late_commit_takes_back_nothing_that_the_successor_has_handled)
+{
+    for (int late_first = 0; late_first < 2; late_first++) {
+        struct follower a = {&shop, "a", .target = PREFIX}, b = {&second, "b", .target = PREFIX};
+        ASK(&shop, "reset", PREFIX ",'consumer':'c','position':'end'", "");
+        append(late_first);
+        (void)step(&a, SIZE_MAX);
+        append(late_first);
+        for (int i = 0; i < 60; i++, cluster_advance(1000)) {
+            ask_page(&b, "");
+            b.lease = number("lease");
+        }
+        handled[late_first] = 0;
+        (void)step(&b, 3);
+        if (!late_first) renew(&b, "");
+        renew(&a, "'t':'LEASE'");
+        ask_page(&b, "'records':[{'seq':4}]");
+    }
+}
+
 Test(follow, a_late_commit_in_one_stream_counts_unless_the_consumer_was_reset)
 {
     expect_late_commit("'stream':'o/0'", "commit",
