@@ -1,4 +1,4 @@
-/* tests/web/sdk/retries.test.mjs -- a call of a library takes effect once, and later decisions stand. */
+/* tests/web/e2e/retries.test.mjs -- a call of a library takes effect once, and later decisions stand. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -8,8 +8,8 @@ import { IDENTIFIED, Writes } from '../../../chatd/js/connection/writes.js';
 import { User } from '../../lib/client.mjs';
 import { Cluster } from '../../lib/cluster.mjs';
 import { until } from '../../lib/until.mjs';
-import { DRIVERS } from './drivers.mjs';
-import { faultyProxy } from './faulty_proxy.mjs';
+import { DRIVERS } from '../sdk/drivers.mjs';
+import { faultyProxy } from '../sdk/faulty_proxy.mjs';
 
 const LIMIT = { timeout: 120000 };
 let cluster, namespace, ann, shop;
