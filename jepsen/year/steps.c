@@ -88,18 +88,21 @@ static void restart(struct site *site, unsigned machine)
 /* ---- installation ---- */
 
 /* Install the output of `parley setup` on machines 1 to 3. Replace system paths with each machine's
- * directory, and make each machine listen on its own address to avoid collisions on loopback. */
+ * directory, and make each machine listen on its own address to avoid collisions on loopback.
+ * The clients speak plain HTTP, as a load balancer would. */
 static void set_up(struct site *site)
 {
     site_do(site, "parley setup %s %s %s", site_host(site, 1), site_host(site, 2),
             site_host(site, 3));
     for (unsigned machine = 1; machine <= STEP_FRONTS; machine++)
-        site_do(site,
-                "m=machine-%u; cp -r parley-setup/%u $m; "
-                "sed -i -E \"/^(web|index)/d; s,/etc/parley,$m,; s,/var/lib/parley,$m/data,; "
-                "/^(listen|ops)/s/= .*:/= %s:/\" $m/*.ini; "
-                "printf '%%s\\n' 'key = HS256::secret' \"index = $PWD/$m/search\" >>$m/chatd.ini",
-                machine, machine, site_host(site, machine));
+        site_do(
+            site,
+            "m=machine-%u; cp -r parley-setup/%u $m; "
+            "sed -i -E \"/^(web|index|tls-cert)/d; s,/etc/parley,$m,; s,/var/lib/parley,$m/data,; "
+            "/^(listen|ops)/s/= .*:/= %s:/\" $m/*.ini; "
+            "printf '%%s\\n' 'key = HS256::secret' 'proxy = 10.0.0.0/8' "
+            "\"index = $PWD/$m/search\" >>$m/chatd.ini",
+            machine, machine, site_host(site, machine));
 }
 
 void step_install(const struct scene *scene)
