@@ -103,12 +103,11 @@ static size_t filter_users(struct slice users[], size_t count, const bool flags[
     return kept;
 }
 
-/* A bot's misspelled id, or a username in its place, would become a member that nobody is. People
- * choose from the directory. */
+/* A misspelled id, or a username in its place, would become a member that nobody is. */
 static int refuse_unknown(struct rpc *rpc, const struct slice users[], size_t count)
 {
     const struct session *session = rpc_session(rpc);
-    if (session == NULL || direct_allows_unknown(session) || !id_is_bot(rpc->user)) return 0;
+    if (session == NULL || direct_allows_unknown(session)) return 0;
     for (size_t i = 0; i < count; i++) {
         int err = slice_equal(users[i], rpc->user) ? 0 : direct_find_user(rpc->task, users[i]);
         if (err == ERR_NOT_FOUND)

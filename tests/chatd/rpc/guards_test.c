@@ -256,9 +256,16 @@ Test(guards, a_muted_owner_reads_her_group_but_cannot_manage_it)
                                            "chat.role",  "chat.archive", "chat.unarchive",
                                            "chat.delete"};
     char body[256], to_bob[256];
-    EXPECT("ok", "chat.new", "{\"key\":\"k\",\"users\":[\"bob\"]}");
+    EXPECT("FIELD", "chat.new", "{\"key\":\"k\",\"users\":[\"bob\"]}");
+    char *code = invite(&b, ""), bob[64];
+    b.cookie[0] = '\0';
+    cr_assert_eq(join(&b, code, "Bob", ""), 200);
+    free(code);
+    snprintf(bob, sizeof(bob), "%s", said(&b, "user"));
+    snprintf(body, sizeof(body), "{\"key\":\"k\",\"users\":[\"%s\"]}", bob);
+    EXPECT("ok", "chat.new", body);
     snprintf(body, sizeof(body), "{\"c\":\"%s\"}", said(&b, "c"));
-    snprintf(to_bob, sizeof(to_bob), "{\"c\":\"%s\",\"user\":\"bob\"}", said(&b, "c"));
+    snprintf(to_bob, sizeof(to_bob), "{\"c\":\"%s\",\"user\":\"%s\"}", said(&b, "c"), bob);
     mute();
     for (size_t i = 0; i < ARRAY_COUNT(MANAGING); i++)
         cr_expect_str_eq(ask(MANAGING[i], body), "MUTED", "%s", MANAGING[i]);
