@@ -30,7 +30,7 @@ static const struct command_option OPTIONS[] = {
     {"until", "DATE",
      "Restore the latest state that the backups have from DATE or earlier, such as '2026-12-24 "
      "18:30' (UTC)",
-     OPTION_DATE(restore_command_options, restore.until_ms)},
+     OPTION_PAST_DATE(restore_command_options, restore.until_ms)},
     {"partitions", "N",
      "Give the new cluster N partitions, a multiple of the backup's (default: as in the backup)",
      OPTION_NUMBER(restore_command_options, restore.partitions, 1, PARTITIONS_MAX, "partitions",

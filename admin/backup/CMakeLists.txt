@@ -31,6 +31,8 @@ target_sources(parley PRIVATE
   remote.c
   repository/env_file.c
   repository/erasure.c
+  repository/bucket_rules.c
+  repository/head.c
   repository/init.c
   repository/repository.c
   repository/shared_lock.c

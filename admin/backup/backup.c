@@ -12,6 +12,7 @@
 #include "admin/backup/cut/rows_copy.h"
 #include "admin/backup/objects/copy.h"
 #include "admin/backup/remote.h"
+#include "admin/backup/repository/bucket_rules.h"
 #include "admin/backup/repository/env_file.h"
 #include "admin/backup/repository/erasure.h"
 #include "admin/backup/repository/repository.h"
@@ -211,6 +212,9 @@ static int record_folder(const struct job *job)
     if (job->options->objects[0] == '\0' && cold_nodes_setting(&job->survey, "bucket") != NULL)
         json_object_set_new(facts, BACKUP_NEEDS_COLD_MS,
                             json_integer(series_oldest_ms(&job->folder)));
+    const char *problem = bucket_rules_problem(&job->folder);
+    if (problem != NULL) fprintf(stderr, "parley: warning: %s\n", problem);
+    if (problem != NULL) json_object_set_new(facts, "warning", json_string(problem));
     if (scheduled_is_folder(task, job->cli->words[0])) (void)!scheduled_rules(task, &rules);
     int rv = erasure_forecast(&job->folder, &rules, job->options->monthly, facts);
     int err = repository_record(&job->folder, &job->repository, job->options->monthly,
@@ -379,7 +383,9 @@ static int enter_destination(struct job *job, struct backup_options *options)
     struct backup_folder *folder = &job->folder;
     int rv = folder_find(&options->folder, job->link, job->cli->words[0], folder);
     remote_reuse_listing(folder->remote);
-    if (rv == 0) rv = repository_load(folder, &job->repository);
+    if (rv == 0)
+        rv = (job->cli->words[0] == NULL ? repository_open : repository_load)(folder,
+                                                                              &job->repository);
     if (rv == 0 && !options->monthly && job->repository.generation == 0) rv = check_parent(folder);
     if (rv != 0) return rv;
     bool owned = job->repository.id != 0;

@@ -1,6 +1,7 @@
 /* admin/backup/folder.c -- see folder.h. */
 #include "admin/backup/folder.h"
 
+#include <limits.h>
 #include <linux/magic.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -269,6 +270,32 @@ uint64_t folder_id(const struct backup_folder *folder)
 bool folder_is_local(const struct backup_folder *folder)
 {
     return folder_id(folder) != hash64(slice_str(folder->path));
+}
+
+/* Remove the last part of an absolute path. Returns false for the root folder. */
+static bool go_up(char *path)
+{
+    char *slash = strrchr(path, '/');
+    if (slash == NULL || path[1] == '\0') return false;
+    slash[slash == path] = '\0';
+    return true;
+}
+
+struct slice folder_mount(const struct backup_folder *folder)
+{
+    char path[PATH_MAX], mount[PATH_MAX] = "/";
+    struct stat own = {0}, parent;
+    struct statfs facts = {0};
+    if (folder->remote != NULL) return slice_str("");
+    snprintf(path, sizeof(path), "%.*s", (int)folder->root_len, folder->path);
+    while (realpath(path, mount) == NULL && go_up(path)) {
+    }
+    (void)stat(mount, &own);
+    (void)statfs(mount, &facts);
+    memcpy(path, mount, sizeof(path));
+    while (go_up(path) && stat(path, &parent) == 0 && parent.st_dev == own.st_dev)
+        memcpy(mount, path, sizeof(mount));
+    return task_format(folder->link->task, "%" PRIx32 " %s", (uint32_t)facts.f_type, mount);
 }
 
 int folder_lock(const struct backup_folder *folder, const char *dir, uint64_t wait_ms,

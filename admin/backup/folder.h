@@ -49,6 +49,9 @@ void folder_enter(struct backup_folder *folder, const char *subfolder);
 uint64_t folder_id(const struct backup_folder *folder);
 /* Whether the id depends on the machine, unlike that of a bucket or a network mount. */
 bool folder_is_local(const struct backup_folder *folder);
+/* Describe the file system that has the folder, or would have it: its type and mount point. The
+ * text is empty for a bucket, and is in the task's memory. */
+struct slice folder_mount(const struct backup_folder *folder);
 
 /* Like env_dir_lock, but wait up to `wait_ms` for another process to release the lock. */
 enum { FOLDER_LOCK_WAIT_MS = 10 * 60 * 1000 };

@@ -30,6 +30,7 @@ struct writing {
     uint64_t bytes, hash;
     size_t part_bytes;
     unsigned parts_count;
+    bool is_unique; /* See remote_expect_unique. */
 };
 
 struct remote {
@@ -40,6 +41,7 @@ struct remote {
     struct writing writing;
     json_t *sizes; /* The sizes of listed objects, by key, so that opening one needs no request. */
     uint64_t expected_bytes; /* The size of the next file to be written. */
+    bool expects_unique;
     /* See remote_reuse_listing. The names are the keys of an object, which is NULL without one. */
     bool reuses_listing;
     struct buf listed_folder;
@@ -103,8 +105,9 @@ static int names_list(struct remote *remote, const char *path, bool folders,
     walk.sizes = folders ? NULL : remote->sizes;
     buf_keep(&walk.prefix, key_of(remote, path));
     if (walk.prefix.len > 0) buf_u8(&walk.prefix, '/');
-    int err = s3_list_keys(&remote->s3.session, buf_bytes(&walk.prefix), folders,
-                           folders ? folder_listed : name_listed, &walk);
+    int err = s3_list_keys(&remote->s3.session, buf_bytes(&walk.prefix),
+                           folders ? S3_FOLDERS : S3_OBJECTS, folders ? folder_listed : name_listed,
+                           &walk);
     buf_free(&walk.prefix);
     return err;
 }
@@ -160,6 +163,7 @@ void remote_reuse_listing(struct remote *remote)
 {
     if (remote == NULL) return;
     listing_drop(remote);
+    json_object_clear(remote->sizes);
     remote->reuses_listing = true;
 }
 
@@ -256,6 +260,20 @@ static int marker_delete(struct remote *remote, struct slice key)
     return err == ERR_IO && !failed_before && remote_clear_refusal(remote) ? 0 : err;
 }
 
+/* Read the start of an object that usually does not exist. */
+static int probe(struct remote *remote, struct slice key, uint64_t bytes, struct buf *out)
+{
+    char *why = remote->s3.why;
+    bool failed_before = why[0] != '\0';
+    int err = s3_get(&remote->s3.session, key, 0, bytes, out);
+    if (err != 0 && !failed_before && remote->s3.session.status == 403 &&
+        strcmp(remote->s3.session.code, "AccessDenied") == 0)
+        snprintf(why + strlen(why), sizeof(remote->s3.why) - strlen(why),
+                 "; the login needs GetObject, and on some servers ListBucket without a limit to a "
+                 "prefix");
+    return err;
+}
+
 static int file_unlink(struct env *env, const char *path)
 {
     struct remote *remote = remote_of(env);
@@ -266,7 +284,7 @@ static int file_unlink(struct env *env, const char *path)
         !slice_is(slice_from(key, key.len - strlen(TEMP_SUFFIX)), TEMP_SUFFIX))
         return s3_delete(&remote->s3.session, key);
     if (slice_equal(key, buf_bytes(&remote->writing.key))) writing_end(&remote->writing);
-    int err = s3_get(&remote->s3.session, key, 0, UPLOAD_ID_BYTES_MAX, &upload);
+    int err = probe(remote, key, UPLOAD_ID_BYTES_MAX, &upload);
     if (err == 0 && upload.len > 0)
         err = s3_multipart_abort(&remote->s3.session, final_key(key), buf_bytes(&upload));
     buf_free(&upload);
@@ -288,7 +306,7 @@ static struct s3_multipart upload_of(const struct writing *writing)
 {
     struct slice key = final_key(buf_bytes(&writing->key));
     return (struct s3_multipart){key, buf_bytes(&writing->upload), writing->bytes,
-                                 writing->part_bytes, is_numbered(key)};
+                                 writing->part_bytes, !writing->is_unique && is_numbered(key)};
 }
 
 static int part_send(struct remote *remote)
@@ -329,11 +347,13 @@ static int file_write(struct env *env, struct env_file *file, const void *data, 
 /* Store the finished file as an object. Some S3 servers ignore `create_only`, so first check that
  * the object does not exist. The check uses GET, because listings can be incomplete. An incomplete
  * listing may be why the caller chose a name that is taken. */
-static int object_create(struct s3_session *session, const struct writing *writing)
+static int object_create(struct remote *remote)
 {
+    struct s3_session *session = &remote->s3.session;
+    const struct writing *writing = &remote->writing;
     struct s3_multipart upload = upload_of(writing);
     struct buf byte = {0};
-    int err = upload.create_only ? s3_get(session, upload.key, 0, 1, &byte) : ERR_NOT_FOUND;
+    int err = upload.create_only ? probe(remote, upload.key, 1, &byte) : ERR_NOT_FOUND;
     buf_free(&byte);
     if (err != ERR_NOT_FOUND) return err == 0 ? ERR_EXISTS : err;
     return upload.id.len > 0
@@ -364,7 +384,7 @@ static bool object_matches(struct s3_session *session, struct writing *writing)
 static int writing_commit(struct remote *remote)
 {
     struct s3_client *s3 = &remote->s3;
-    int err = object_create(&s3->session, &remote->writing);
+    int err = object_create(remote);
     if (err == 0 || s3->session.status < 0 || s3->session.status >= 500) return err;
     if (object_matches(&s3->session, &remote->writing)) {
         s3->why[0] = '\0';
@@ -445,12 +465,14 @@ static int file_open(struct env *env, const char *path, int flags, struct env_fi
     *object = (struct object){.bytes = UINT64_MAX, .lock = -1};
     buf_keep(&object->key, key_of(remote, path));
     if (flags & ENV_WRITE) {
-        err = file_unlink(env, path);
+        err = remote->expects_unique ? 0 : file_unlink(env, path);
         if (err == ERR_NOT_FOUND) err = 0;
         writing_end(&remote->writing);
         buf_keep(&remote->writing.key, buf_bytes(&object->key));
         remote->writing.part_bytes = s3_part_bytes(remote->expected_bytes);
+        remote->writing.is_unique = remote->expects_unique;
         remote->expected_bytes = 0;
+        remote->expects_unique = false;
     } else {
         err = object_size(remote, buf_bytes(&object->key), &object->bytes);
     }
@@ -570,6 +592,11 @@ void remote_close(struct remote *remote)
 void remote_expect(struct remote *remote, uint64_t bytes)
 {
     if (remote != NULL) remote->expected_bytes = bytes;
+}
+
+void remote_expect_unique(struct remote *remote)
+{
+    if (remote != NULL) remote->expects_unique = true;
 }
 
 bool remote_configuration(struct remote *remote, const char *name, struct buf *out)

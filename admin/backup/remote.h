@@ -32,6 +32,9 @@ void remote_close(struct remote *remote); /* `remote` may be NULL. */
 /* Set the approximate size of the next file to be written, which determines the part size of its
  * multipart upload. Without this call, a file is limited to 80 GB. `remote` may be NULL. */
 void remote_expect(struct remote *remote, uint64_t bytes);
+/* Declare that the next file to be written has a random name. That saves the two requests which
+ * look for an interrupted upload and for an existing file. `remote` may be NULL. */
+void remote_expect_unique(struct remote *remote);
 
 /* From now on, list a monthly subfolder only once, and once more after locking it. Each listing
  * takes up to 14 requests. Calling this again discards the last one. `remote` may be NULL. */

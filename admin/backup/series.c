@@ -358,6 +358,8 @@ static enum subfolder_choice choose_subfolder(struct backup_folder *folder,
         folder_enter(folder, series->names[i]);
         enum owner owner = owner_of(folder, lineage);
         bool current = !follows && memcmp(series->names[i], month, MONTH_BYTES) == 0;
+        /* A new subfolder would be a full copy without encryption. */
+        if (owner == OWNER_OTHER_KEY && !folder->key.given) return PLACE_EXISTING;
         if (owner == OWNER_OTHER) {
             if (owned) return PLACE_NEW;
             if (!restored) return PLACE_TAKEN;

@@ -82,7 +82,7 @@ struct settings_options {
 static const struct command_option OPTIONS[] = {
     {"until", "DATE",
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
-     OPTION_DATE(settings_options, until_ms)},
+     OPTION_PAST_DATE(settings_options, until_ms)},
     {OPTION_GROUP(settings_options, folder, FOLDER_OPTIONS)},
     {0},
 };

@@ -31,7 +31,7 @@ struct verify_options {
 static const struct command_option OPTIONS[] = {
     {"until", "DATE",
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
-     OPTION_DATE(verify_options, until_ms)},
+     OPTION_PAST_DATE(verify_options, until_ms)},
     {"record", NULL,
      "Record the result in the cluster, for `parley status` and the alerts; after damage, the next "
      "backup repairs it",

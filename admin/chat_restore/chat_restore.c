@@ -31,7 +31,7 @@ static const char TABLES[] =
 
 static const struct command_option OPTIONS[] = {
     {"until", "DATE", "Use a backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
-     OPTION_DATE(chat_restore_options, until_ms)},
+     OPTION_PAST_DATE(chat_restore_options, until_ms)},
     {"title", "TEXT", "Give the new channel this title",
      OPTION_NONEMPTY(chat_restore_options, title)},
     {"dry-run", NULL, "Print what would be restored, and change nothing",

@@ -87,6 +87,9 @@ int date_parse(void *field, const char *value, const char **why)
         struct tm parts = {0};
         const char *end = strptime(value, FORMS[i], &parts);
         long offset_s;
+        /* Logs and JSON have fractions of a second, which no option needs. */
+        if (end != NULL && end[0] == '.' && strchr(FORMS[i], 'S') != NULL)
+            end += 1 + strspn(end + 1, "0123456789");
         if (end == NULL || !zone_parse(end, i > 0, &offset_s)) continue;
         int day = parts.tm_mday;
         /* timegm normalizes invalid dates (February 30 becomes March 2), so check below that the
@@ -97,6 +100,14 @@ int date_parse(void *field, const char *value, const char **why)
         return *ms > 0 && parts.tm_mday == day ? 0 : -1;
     }
     return -1;
+}
+
+int past_date_parse(void *field, const char *value, const char **why)
+{
+    enum { CLOCK_ERROR_MS = 60 * 1000 };
+    if (date_parse(field, value, why) != 0) return -1;
+    *why = "that is in the future; times are in UTC, unless you add an offset such as +02:00";
+    return *(int64_t *)field <= (int64_t)time(NULL) * 1000 + CLOCK_ERROR_MS ? 0 : -1;
 }
 
 const char *date_text(int64_t time_ms, char out[DATE_TEXT_BYTES])

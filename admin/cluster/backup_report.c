@@ -26,6 +26,17 @@ static int64_t loss_ms(struct task *task, const json_t *record)
                    time_ms); /* A wrong clock must not look like no loss. */
 }
 
+static bool is_damaged(const json_t *report, const json_t *record)
+{
+    struct slice rest;
+    return report != NULL &&
+           slice_after(json_member_slice(report, "where"), json_member_text(record, "folder"),
+                       &rest) &&
+           (rest.len == 0 || slice_starts(rest, "/")) &&
+           (json_member_slice(record, "host").len == 0 ||
+            json_equal(json_object_get(record, "host"), json_object_get(report, "host")));
+}
+
 /* Whether the folder is on a machine that was removed, or that another one has replaced. */
 static bool is_retired(struct task *task, json_t *all, const json_t *record)
 {
@@ -50,6 +61,8 @@ json_t *backup_report_read(struct task *task)
     json_t *backups = db_json(task, json_array());
     const char *name;
     int64_t newest_ms = 0;
+    json_t *damage = NULL;
+    (void)!health_report_read(task, REPORT_BACKUP_DAMAGED, &damage);
     json_object_foreach(all, name, record)
     {
         if ((uint64_t)health_number(record, "cluster") != client_cluster(task->client))
@@ -63,7 +76,11 @@ json_t *backup_report_read(struct task *task)
         if (time_ms <= 0 || time_ms <= newest_ms - UNUSED_MS || is_retired(task, all, record))
             continue;
         json_t *shown = json_copy(record);
-        json_object_set_new(shown, "loss_ms", json_integer(loss_ms(task, record)));
+        bool damaged = is_damaged(damage, record);
+        json_object_set_new(shown, "damaged", json_boolean(damaged));
+        json_object_set_new(shown, "loss_ms",
+                            json_integer(damaged ? env_wall_ms(task->env) : loss_ms(task, record)));
+        json_object_del(shown, "mount");
         json_object_del(shown, "cluster");
         json_object_del(shown, "machine");
         json_object_del(shown, "updated_ms");
@@ -84,8 +101,15 @@ void backup_report_print(const json_t *backups)
         output_escaped(json_member_slice(backup, "folder"));
         if (host.len > 0) printf(" on ");
         output_escaped(host);
-        printf("\n  a restore would lose the last %s\n  ",
-               DURATION_TEXT((health_number(backup, "loss_ms") / 1000 + 1) * 1000));
+        if (json_is_true(json_object_get(backup, "damaged")))
+            printf("\n  it is damaged or gone, so a restore may lose everything\n  ");
+        else
+            printf("\n  a restore would lose the last %s\n  ",
+                   DURATION_TEXT((health_number(backup, "loss_ms") / 1000 + 1) * 1000));
+        if (json_object_get(backup, "warning") != NULL) {
+            output_escaped(json_member_slice(backup, "warning"));
+            printf("\n  ");
+        }
         output_escaped(json_member_slice(backup, "erasure"));
         putchar('\n');
         if (omitted > 0) printf("  it " BACKUP_OMITS, PLURAL(omitted));

@@ -56,5 +56,5 @@ void s3_client_close(struct s3_client *client)
 
 int s3_list(struct s3_client *client, struct slice prefix, s3_list_cb *each, void *arg)
 {
-    return s3_list_keys(&client->session, prefix, false, each, arg);
+    return s3_list_keys(&client->session, prefix, S3_ALL_OBJECTS, each, arg);
 }

@@ -47,7 +47,7 @@ static const struct command_option OPTIONS[] = {
     {"restore", "FOLDER", "Build the cluster from the latest backup in FOLDER",
      OPTION_NONEMPTY(dev_options, restore)},
     {"until", "DATE", "With --restore, use the latest backup started at or before DATE (UTC)",
-     OPTION_DATE(dev_options, until_ms)},
+     OPTION_PAST_DATE(dev_options, until_ms)},
     {"salvage", NULL, "With --restore, restore whatever is readable of a damaged backup",
      OPTION_FLAG(dev_options, salvage)},
     {OPTION_GROUP(dev_options, backup, FOLDER_OPTIONS)},

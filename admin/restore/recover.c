@@ -10,6 +10,9 @@
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/repository/repository.h"
+#include "admin/backup/scheduled.h"
+#include "admin/backup/series.h"
 #include "admin/cli/key_option.h"
 #include "admin/cli/survey.h"
 #include "admin/restore/restore.h"
@@ -26,15 +29,15 @@ struct recover_options {
 static const struct command_option OPTIONS[] = {
     {"backup", "FOLDER",
      "Also read the backup in FOLDER, and use it for a partition unless the data directories have "
-     "a newer replica",
+     "a newer replica (default: this machine's repository)",
      OPTION_NONEMPTY(recover_options, backup)},
     {"revocations", "FOLDER",
-     "Reapply the deletions and access revocations that the backup folder FOLDER records; 'none' "
-     "reapplies nothing (default: the --backup folder)",
+     "Take the deletions and access revocations from FOLDER; 'none' reapplies nothing, and reads "
+     "no backup without --backup (default: the --backup folder)",
      OPTION_NONEMPTY(recover_options, restore.revocations)},
     {"objects", "DIR",
      "Put missing cold history and uploads back into the S3 buckets that logd.ini and chatd.ini in "
-     "DIR name (requires --backup)",
+     "DIR name",
      OPTION_NONEMPTY(recover_options, restore.objects)},
     RESTORE_REPLICAS_OPTION(recover_options, restore.replicas),
     {"salvage", NULL,
@@ -241,6 +244,37 @@ static int check_majority_is_lost(const struct cli *cli, const struct identity *
                     running, map->nodes_count);
 }
 
+/* Without --backup, use the folder of --revocations or this machine's repository, if its newest
+ * backup is of the survivors' cluster. It may have acknowledged writes that they lack. */
+static int plan_default_backup(struct restore_job *job)
+{
+    const char *revocations = job->options.revocations;
+    const char *name = revocations[0] != '\0' ? revocations : NULL;
+    struct backup_folder folder;
+    struct backup newest = {0};
+    uint64_t damaged = 0;
+    if (strcmp(revocations, "none") == 0 ||
+        (name == NULL && scheduled_setting(job->link.task, "DIR")[0] == '\0'))
+        return 0;
+    int rv = series_find(&job->options.folder, &job->link, name, 0, &folder);
+    if (rv == 0) rv = folder_readable(&folder, 0, &newest, &damaged);
+    bool has_backup = damaged != 0 || newest.cluster == job->nodes[0].identity.cluster;
+    if (rv == 0 && name == NULL && newest.number == 0 && !has_backup && !repository_exists(&folder))
+        rv = cli_fail(EXIT_FAILED, "%s is empty: check that it is mounted", folder.path);
+    if (rv != 0) {
+        rv = cli_fail(rv,
+                      "nothing was done, because only the backups can show whether the old cluster "
+                      "is still running, or had newer data. If they are lost and so are the other "
+                      "machines, add --revocations none");
+    } else if (!has_backup && name == NULL) {
+        rv = restore_require_silence(job, &folder);
+        output_note("parley: %s has no backup of this cluster yet\n", folder.path);
+    }
+    backup_free(&newest);
+    folder_close(&folder);
+    return rv != 0 || !has_backup ? rv : restore_plan_backup(job, name);
+}
+
 static int plan(struct restore_job *job, const char *backup, const struct data_keys *keys)
 {
     const struct cli *cli = job->cli;
@@ -252,7 +286,8 @@ static int plan(struct restore_job *job, const char *backup, const struct data_k
     for (unsigned i = 0; i < count && rv == 0; i++)
         rv = node_open(job, cli->words[i], keys);
     if (rv == 0) rv = check_majority_is_lost(cli, &job->nodes[0].identity);
-    if (rv == 0 && backup[0] != '\0') rv = restore_plan_backup(job, backup);
+    if (rv == 0)
+        rv = backup[0] != '\0' ? restore_plan_backup(job, backup) : plan_default_backup(job);
     for (unsigned i = 0; i < job->nodes_count && rv == 0; i++)
         rv = node_check_cluster(job, &job->nodes[i]);
     for (unsigned i = 0; i < job->backup.parts_count && rv == 0; i++)
@@ -266,12 +301,12 @@ static int run(struct cli *cli)
     const struct recover_options *options = cli->options;
     struct restore_job job;
     struct data_keys keys;
-    if (options->restore.objects[0] != '\0' && options->backup[0] == '\0')
-        return cli_fail(EXIT_USAGE, "--objects requires --backup, which has the objects' copies");
     int rv = key_options_read(&options->keys, &keys);
     if (rv == 0) rv = restore_open(cli, &options->restore, &job);
     if (rv != 0) return rv;
     rv = plan(&job, options->backup, &keys);
+    if (rv == 0 && options->restore.objects[0] != '\0' && job.folder.env == NULL)
+        rv = cli_fail(EXIT_USAGE, "--objects requires --backup, which has the objects' copies");
     if (rv == 0) rv = restore_run(&job);
     if (rv == 0) output_json(restore_report(&job));
     restore_close(&job);

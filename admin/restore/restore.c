@@ -19,6 +19,7 @@
 #include "admin/backup/continuous/stage.h"
 #include "admin/backup/fork.h"
 #include "admin/backup/lineage.h"
+#include "admin/backup/repository/head.h"
 #include "admin/backup/series.h"
 #include "admin/check/checker.h"
 #include "admin/cli/audit.h"
@@ -304,6 +305,15 @@ static int add_tail(struct restore_job *job, const struct backup *listed)
     return 0;
 }
 
+int restore_require_silence(const struct restore_job *job, const struct backup_folder *folder)
+{
+    if (job->options.dry_run || drill_is_active()) return 0;
+    return head_require_silence(
+        folder,
+        "If some of its machines cannot reach the others, wait for the network. To test the "
+        "backup, use `parley restore --drill`. To replace that cluster, stop it first");
+}
+
 int restore_plan_backup(struct restore_job *job, const char *folder)
 {
     const struct restore_options *options = &job->options;
@@ -314,6 +324,7 @@ int restore_plan_backup(struct restore_job *job, const char *folder)
     if (rv == 0 && backup->number == 0) rv = backup_guess(job);
     if (rv == 0 && backup->number != 0)
         rv = tail_choose_backup(&job->folder, options->until_ms, backup);
+    if (rv == 0) rv = restore_require_silence(job, &job->folder);
     if (rv != 0) return rv;
     struct backup listed = *backup; /* A salvage changes the chains. */
     size_t bytes = backup->parts_count * sizeof(backup->parts[0]);
@@ -382,6 +393,8 @@ static int collect_revocations(struct restore_job *job)
     if (options->revocations[0] == '\0' && own->env == NULL) return 0;
     bool separate = options->revocations[0] != '\0';
     int rv = separate ? open_revocations(job, &other) : 0;
+    if (rv == 0 && separate && !is_same_series(own, &other))
+        rv = restore_require_silence(job, &other);
     bool successor = rv == 0 && separate && is_successor_folder(job, &other);
     const struct backup_folder *source = separate && !successor ? &other : own;
     if (rv == 0) rv = revocations_load(source, &job->backup, &job->revocations);

@@ -73,6 +73,9 @@ void restore_close(struct restore_job *job);
 /* Select a backup in `folder` according to the options, and make it the source of every
  * partition. */
 MUST_CHECK int restore_plan_backup(struct restore_job *job, const char *folder);
+/* Fail if a running cluster writes to the folder, unless this is a drill or a dry run. */
+MUST_CHECK int restore_require_silence(const struct restore_job *job,
+                                       const struct backup_folder *folder);
 /* Check the plan, and set parts_count. The next two functions do this themselves. */
 MUST_CHECK int restore_plan_finish(struct restore_job *job);
 /* Create the cluster, or resume an interrupted restore. */

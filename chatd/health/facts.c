@@ -140,7 +140,8 @@ struct status_poll {
 static void status_received(struct client_status *request, int err, struct slice text)
 {
     struct status_poll *poll = CONTAINER_OF(request, struct status_poll, request);
-    poll->err = err;
+    poll->err =
+        err == ERR_INVAL ? ERR_CONNECT : err; /* The client has no connection to the node. */
     if (err == 0) poll->status = db_json(poll->task, json_loadb(text.data, text.len, 0, NULL));
     /* In a large cluster, the partitions that the node does not host are most of its status. */
     json_t *parts = json_object_get(poll->status, "partitions");

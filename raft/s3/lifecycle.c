@@ -34,6 +34,35 @@ int64_t lifecycle_expiry_days(struct slice xml, const char *prefix)
     return fewest;
 }
 
+static const char *loss_by(struct slice rule)
+{
+    struct slice rest = rule, action;
+    if (xml_next(&rest, "Expiration", &action) &&
+        (count_in(action, "Days") > 0 || xml_raw(action, "Date").len > 0))
+        return "an Expiration";
+    for (rest = rule; xml_next(&rest, "Transition", &action);) {
+        struct slice class = xml_raw(action, "StorageClass");
+        if (slice_is(class, "GLACIER") || slice_is(class, "DEEP_ARCHIVE"))
+            return "a Transition to an archive class";
+    }
+    return NULL;
+}
+
+const char *lifecycle_find_loss(struct slice xml, const char *prefix)
+{
+    const char *loss = NULL;
+    struct buf text = {0};
+    for (struct slice rule; loss == NULL && xml_next(&xml, "Rule", &rule);) {
+        const char *covered = xml_text(rule, "Prefix", &text);
+        /* A filter with a tag matches none of our objects. */
+        if (slice_is(xml_raw(rule, "Status"), "Enabled") && xml_raw(rule, "Key").len == 0 &&
+            (starts_with(prefix, covered) || starts_with(covered, prefix)))
+            loss = loss_by(rule);
+    }
+    buf_free(&text);
+    return loss;
+}
+
 int64_t lifecycle_locked_days(struct slice xml)
 {
     return count_in(xml, "Days") + 366 * count_in(xml, "Years");

@@ -56,7 +56,7 @@ struct listing {
     struct s3_request page;
     size_t root_len; /* Length of the bucket's path without any folder. */
     struct buf prefix, after, key;
-    bool folders;
+    enum s3_scope scope;
     bool by_marker; /* The store ignores ListObjectsV2 and responds in the V1 format. */
 };
 
@@ -70,7 +70,7 @@ static int page_get(struct s3_session *session, struct listing *list, struct sli
     buf_append(&list->prefix, prefix);
     if (!list->by_marker && after.len > 0)
         *field++ = (struct link_field){"continuation-token", after};
-    if (list->folders) *field++ = (struct link_field){"delimiter", slice_str("/")};
+    if (list->scope != S3_ALL_OBJECTS) *field++ = (struct link_field){"delimiter", slice_str("/")};
     *field++ = list->by_marker ? (struct link_field){"marker", after}
                                : (struct link_field){"list-type", slice_str("2")};
     *field = (struct link_field){"prefix", buf_bytes(&list->prefix)};
@@ -106,10 +106,11 @@ static bool page_follow(struct listing *list, struct slice page)
 }
 
 /* An incomplete listing is an error, because it could make an old backup look like the newest. */
-int s3_list_keys(struct s3_session *session, struct slice prefix, bool folders, s3_list_cb *each,
-                 void *arg)
+int s3_list_keys(struct s3_session *session, struct slice prefix, enum s3_scope scope,
+                 s3_list_cb *each, void *arg)
 {
-    struct listing list = {.folders = folders};
+    struct listing list = {.scope = scope};
+    const bool folders = scope == S3_FOLDERS;
     int err = page_get_first(session, &list, prefix);
     for (unsigned empty_pages = 0; err == 0;) {
         struct slice page = buf_bytes(&list.page.response), rest = page, entry;
@@ -119,9 +120,10 @@ int s3_list_keys(struct s3_session *session, struct slice prefix, bool folders, 
             break;
         }
         list.key.len = 0;
-        for (struct slice objects = page; folders && xml_next(&objects, "Contents", &entry);)
-            /* Remember the last key, which a V1 listing may need as the next page's marker. */
-            xml_text(entry, "Key", &list.key);
+        /* Remember the last name that is left out, which a V1 listing may need as its marker. */
+        for (struct slice others = page;
+             xml_next(&others, folders ? "Contents" : "CommonPrefixes", &entry);)
+            xml_text(entry, folders ? "Key" : "Prefix", &list.key);
         while (xml_next(&rest, folders ? "CommonPrefixes" : "Contents", &entry)) {
             const char *key = xml_text(entry, folders ? "Prefix" : "Key", &list.key);
             if (starts_with(key, session->bucket->path + list.root_len))

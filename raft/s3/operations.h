@@ -19,10 +19,14 @@ MUST_CHECK int s3_put(struct s3_session *session, struct slice key, struct slice
 MUST_CHECK int s3_delete(struct s3_session *session, struct slice key);
 
 typedef void s3_list_cb(void *arg, const char *key, uint64_t bytes);
-/* Call `each` for every object whose key starts with `prefix`. If `folders` is set, list the
- * folders directly below the prefix instead; their keys end in a slash. The callback may make
- * requests. Success means that the list was complete. */
-MUST_CHECK int s3_list_keys(struct s3_session *session, struct slice prefix, bool folders,
+enum s3_scope {
+    S3_ALL_OBJECTS,
+    S3_OBJECTS, /* Only those directly below the prefix. */
+    S3_FOLDERS, /* The folders directly below the prefix. Their keys end in a slash. */
+};
+/* Call `each` for every key in the scope that starts with `prefix`. The callback may make requests.
+ * Success means that the list was complete. */
+MUST_CHECK int s3_list_keys(struct s3_session *session, struct slice prefix, enum s3_scope scope,
                             s3_list_cb *each, void *arg);
 
 /* Choose the part size for a multipart upload. Cloudflare R2 requires all parts but the last to

@@ -55,9 +55,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     responses = input;
     (void)!s3_get(&session, key, 1, 4, &out);
     CHECK(out.len <= 4);
-    for (int folders = 0; folders < 2; folders++) {
+    for (enum s3_scope scope = S3_ALL_OBJECTS; scope <= S3_FOLDERS; scope++) {
         responses = input;
-        (void)!s3_list_keys(&session, key, folders, listed, &out);
+        (void)!s3_list_keys(&session, key, scope, listed, &out);
     }
     responses = input;
     if (s3_multipart_begin(&session, key, &out) == 0)

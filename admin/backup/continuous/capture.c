@@ -125,6 +125,7 @@ static int commit(struct draft *draft)
     segment_path(folder, &draft->name, SEGMENT_SUFFIX ".new", temp);
     segment_path(folder, &draft->name, SEGMENT_SUFFIX, path);
     remote_expect(folder->remote, draft->bytes);
+    remote_expect_unique(folder->remote);
     int err = sealed_create(folder->env, temp, &folder->key, &file);
     if (err != 0) return folder_fail(folder, path, err);
     if (draft->spool != NULL) err = copy_spool(draft, file);

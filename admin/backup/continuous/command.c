@@ -197,7 +197,7 @@ static int connect_and_serve(struct service *service)
         struct continuous_writer *writer = mem_zero(sizeof(*writer));
         uint64_t since_ms = service->working_since_ms = env_now_ms(cli->link->env);
         task_start(task_create(&cli->link->scheduler), watch, service);
-        rv = continuous_open(cli->link, &survey, writer);
+        rv = continuous_open(cli->link, &survey, service->every_ms, writer);
         service->working_since_ms = 0;
         if (rv != 0) note_failure(service, rv, since_ms);
         if (rv == 0) rv = serve(service, writer);

@@ -86,6 +86,21 @@ int segment_read(const struct backup_folder *folder, const struct segment_name *
     return err;
 }
 
+static int note_backup_time(void *backup_ms, const struct segment_head *head)
+{
+    *(int64_t *)backup_ms = head->backup_ms;
+    return ERR_CANCELED;
+}
+
+bool segment_is_stale(const struct backup_folder *folder, const struct segment_name *name,
+                      const struct backup *backup)
+{
+    int64_t backup_ms = backup->time_ms;
+    (void)!segment_read(folder, name,
+                        &(struct segment_visitor){.head = note_backup_time, .arg = &backup_ms});
+    return backup_ms != backup->time_ms;
+}
+
 int segments_delete_last(const struct backup_folder *folder, struct segment_list *list)
 {
     char path[BACKUP_PATH_BYTES];

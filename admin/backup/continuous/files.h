@@ -34,6 +34,10 @@ const struct segment_name *segments_last(const struct segment_list *list, uint64
 /* Pass a segment's content to `visitor`. */
 MUST_CHECK int segment_read(const struct backup_folder *folder, const struct segment_name *name,
                             const struct segment_visitor *visitor);
+/* Whether the segment is readable, and continues an earlier backup that had the same number. That
+ * happens if the folder is emptied while a writer runs. */
+bool segment_is_stale(const struct backup_folder *folder, const struct segment_name *name,
+                      const struct backup *backup);
 /* Delete the last file of the list, and take it off the list. In this order, an interruption leaves
  * no segment without its predecessors. */
 MUST_CHECK int segments_delete_last(const struct backup_folder *folder, struct segment_list *list);

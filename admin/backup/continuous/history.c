@@ -62,7 +62,8 @@ static bool is_rolled_back(const struct backup_folder *folder, uint64_t reposito
     if (recorded->backup_ms == history->backup.time_ms &&
         (last->previous == recorded->id || last->number <= recorded->number + 1))
         return false;
-    /* A repository that has lost its identity gets a new id, which has no record. */
+    if (segment_is_stale(folder, last, &history->backup)) return false;
+    /* A repository that was set up again has a new id, which has no record. */
     uint64_t owner = repository;
     (void)!segment_read(folder, last, &(struct segment_visitor){.head = note_owner, .arg = &owner});
     return owner == repository;

@@ -140,6 +140,9 @@ int tail_read(const struct backup_folder *folder, const struct backup *backup,
         reader.ends[i] = backup_part_end(&backup->parts[i]);
     int err = segments_list(folder, SEGMENT_SUFFIX, &list);
     if (err != 0) return folder_fail(folder, segments_dir(folder, path), err);
+    const struct segment_name *last = segments_last(&list, backup->number);
+    /* A writer numbers its segments above the stale ones, so this backup has none of its own. */
+    if (last != NULL && segment_is_stale(folder, last, backup)) list.count = 0;
     bool complete = keep_tail(&list, backup->number);
     while (err == 0 && tail->count < list.count) {
         const struct segment_name *name = &list.files[tail->count].name;
@@ -204,6 +207,8 @@ static struct comparison compare_end(const struct backup_folder *folder,
 int64_t tail_end_ms(const struct backup_folder *folder, const struct segment_list *list,
                     const struct backup *backup)
 {
+    const struct segment_name *last = segments_last(list, backup->number);
+    if (last == NULL || segment_is_stale(folder, last, backup)) return 0;
     return compare_end(folder, list, backup->number, 0, backup).time_ms;
 }
 

@@ -2,26 +2,36 @@
 #include "admin/backup/continuous/writer.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
+#include "admin/backup/chain.h"
 #include "admin/backup/continuous/history.h"
 #include "admin/backup/continuous/tail.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/repository/space.h"
 #include "admin/backup/scheduled.h"
+#include "admin/cluster/conditions.h"
 
 enum {
     RECHECK_MS = 2 * 60 * 1000, /* Longer than the longest interval. */
     RECORD_MS = 10 * 1000,      /* A backup is recorded within this time of saving its manifest. */
     RECORD_POLL_MS = 100,
+    /* These count the intervals between segments, so by default they are 30 s and 100 s. */
+    HEAD_ROUNDS = 6,
+    CHECK_ROUNDS = 20,
+    /* In a large bucket, checks are further apart, so that they make at most 4,320 listings a day.
+     */
+    ROUNDS_PER_LISTING = 4,
+    FILES_PER_LISTING = 1000,
 };
 
 static int check_repository(struct continuous_writer *writer)
 {
-    struct backup_folder *folder = &writer->capture.folder;
+    struct backup_folder root = writer->capture.folder, *folder = &root;
     struct repository repository;
     folder_enter(folder, NULL);
-    int rv = repository_load(folder, &repository);
+    int rv = repository_open(folder, &repository);
     if (rv == 0) rv = repository_check(folder, &repository, REPOSITORY_ANYTHING);
     if (rv == 0 && repository.id == 0)
         return cli_fail(EXIT_FAILED, "%s is not a repository: run `parley backup init`",
@@ -32,11 +42,12 @@ static int check_repository(struct continuous_writer *writer)
     return rv;
 }
 
-int continuous_open(struct cli_link *link, const struct survey *survey,
+int continuous_open(struct cli_link *link, const struct survey *survey, uint64_t every_ms,
                     struct continuous_writer *out)
 {
     const struct folder_options options = {"", "", "", "", "", "", .writes = true};
     struct capture *capture = &out->capture;
+    out->every_ms = every_ms;
     capture->objects = scheduled_setting(link->task, "OBJECTS");
     int rv = folder_find(&options, link, NULL, &capture->folder);
     if (rv == 0) rv = folder_locate(&options, link, folder_temporary(), &capture->temporary);
@@ -110,7 +121,46 @@ static int await_record(struct continuous_writer *writer, struct segment_history
     return rv;
 }
 
-static int take_over(struct continuous_writer *writer)
+/* Fail unless the cluster's last backup is the folder's newest, and has all its files. */
+static int check_backup(struct continuous_writer *writer, struct backup *backup)
+{
+    const struct backup_folder *folder = &writer->capture.folder;
+    struct chain_reader reader = {.folder = folder, .backup = backup, .quick = true};
+    bool is_lost = backup->time_ms < writer->backup_ms;
+    for (unsigned i = 0; i < backup->parts_count && !is_lost; i++) {
+        unsigned count = backup->parts[i].links_count;
+        int rv = chain_trim(&reader, (part_t)i, &backup->parts[i], "making a new backup");
+        if (rv != 0) return rv;
+        is_lost = backup->parts[i].links_count != count;
+    }
+    writer->capture.needs_backup = is_lost || backup->time_ms != writer->backup_ms;
+    if (is_lost)
+        return conditions_report_failure(
+            folder->link, REPORT_BACKUP_DAMAGED, folder->path,
+            cli_fail(EXIT_FAILED,
+                     "the last backup in %.*s is gone or has lost files. The backup service is "
+                     "making a new one",
+                     (int)folder->root_len, folder->path));
+    if (!writer->capture.needs_backup) return 0;
+    return cli_fail(EXIT_FAILED,
+                    "the newest backup in %.*s is not the one that this cluster made last, so the "
+                    "latest changes need a new backup",
+                    (int)folder->root_len, folder->path);
+}
+
+static uint64_t check_interval_ms(const struct continuous_writer *writer,
+                                  const struct segment_history *history)
+{
+    /* Each backup also has a manifest, settings, and lists of objects. */
+    uint64_t files = history->backup.number * (history->backup.parts_count + 4);
+    /* The identity, the root's files and folders, the month, and the segments. */
+    uint64_t listings = 5 + files / FILES_PER_LISTING + history->files.count / FILES_PER_LISTING;
+    bool is_bucket = writer->capture.folder.remote != NULL;
+    return writer->every_ms * MAX(CHECK_ROUNDS, is_bucket * listings * ROUNDS_PER_LISTING);
+}
+
+/* Check the repository, and find the place from which to continue. */
+static int take_over(struct continuous_writer *writer, bool is_routine)
 {
     struct backup_folder *folder = &writer->capture.folder;
     struct segment_history history;
@@ -119,12 +169,8 @@ static int take_over(struct continuous_writer *writer)
     if (rv != 0) return rv;
     rv = history_load(folder, writer->repository, &history);
     if (rv == 0) rv = await_record(writer, &history);
-    writer->capture.needs_backup = rv == 0 && history.backup.time_ms != writer->backup_ms;
-    if (writer->capture.needs_backup)
-        rv = cli_fail(EXIT_FAILED,
-                      "the newest backup in %.*s is not the one that this cluster made last, so "
-                      "the latest changes need a new backup",
-                      (int)folder->root_len, folder->path);
+    if (rv == 0) rv = check_backup(writer, &history.backup);
+    writer->check_ms = env_now_ms(folder->link->env) + check_interval_ms(writer, &history);
     if (rv == 0) rv = make_subfolder(folder);
     if (rv == 0) {
         free(writer->obsolete.files);
@@ -133,8 +179,9 @@ static int take_over(struct continuous_writer *writer)
         writer->progress = history.recorded;
         resume(writer, &history.backup);
         keep_obsolete(&writer->obsolete, history.backup.number);
-        output_note("parley: continuing backup %" PRIu64 " in %s\n", history.backup.number,
-                    folder->path);
+        if (!is_routine)
+            output_note("parley: continuing backup %" PRIu64 " in %s\n", history.backup.number,
+                        folder->path);
     }
     history_free(&history);
     return rv;
@@ -142,28 +189,65 @@ static int take_over(struct continuous_writer *writer)
 
 /* ---- writing ---- */
 
+/* Call take_over if something has changed that this writer did not do, or if a check is due. */
+static int follow_repository(struct continuous_writer *writer,
+                             const struct backup_progress *recorded)
+{
+    const struct backup_folder *folder = &writer->capture.folder;
+    uint64_t now_ms = env_now_ms(folder->link->env);
+    int64_t wall_ms = env_wall_ms(folder->link->env);
+    /* A virtual machine that is reverted with its memory notices only that its clock jumps. */
+    bool has_changed = recorded->version != writer->progress.version ||
+                       writer->backup_ms != writer->progress.backup_ms ||
+                       imaxabs(wall_ms - writer->written_ms) > RECHECK_MS;
+    writer->written_ms = wall_ms;
+    if (writer->head.name[0] != '\0' && now_ms >= writer->read_back_ms) {
+        writer->read_back_ms = now_ms + HEAD_ROUNDS * writer->every_ms;
+        if (!head_is_stored(folder, &writer->head)) writer->check_ms = writer->renewal_ms = 0;
+    }
+    return has_changed || now_ms >= writer->check_ms ? take_over(writer, !has_changed) : 0;
+}
+
+/* Half an interval is left off, so that the renewal does not just miss its round. */
+static void postpone_renewal(struct continuous_writer *writer)
+{
+    writer->renewal_ms = env_now_ms(writer->capture.folder.link->env) +
+                         HEAD_ROUNDS * writer->every_ms - writer->every_ms / 2;
+}
+
+static int renew_head(struct continuous_writer *writer)
+{
+    const struct backup_folder *folder = &writer->capture.folder;
+    if (env_now_ms(folder->link->env) < writer->renewal_ms &&
+        strcmp(writer->head.subfolder, folder->path + folder->root_len) == 0)
+        return 0;
+    int rv = check_repository(writer);
+    if (rv == 0) rv = head_store(folder, HEAD_ROUNDS * writer->every_ms, &writer->head);
+    if (rv == 0) postpone_renewal(writer);
+    return rv;
+}
+
 int continuous_write(struct continuous_writer *writer)
 {
     struct task *task = writer->capture.folder.link->task;
     struct backup_progress *progress = &writer->progress, recorded;
     int rv = history_read_records(task, writer->repository, &recorded, &writer->backup_ms);
-    const int64_t backup_ms = writer->backup_ms;
     writer->is_informed = rv == 0;
     writer->is_writing = false;
-    if (rv != 0 || backup_ms == 0) return rv;
-    /* A virtual machine that is reverted with its memory notices only that its clock jumps. */
-    int64_t now_ms = env_wall_ms(task->env);
-    if (recorded.version != progress->version || backup_ms != progress->backup_ms ||
-        imaxabs(now_ms - writer->written_ms) > RECHECK_MS)
-        rv = take_over(writer);
-    writer->written_ms = now_ms;
     if (rv != 0) return rv;
+    writer->capture.needs_backup |= writer->backup_ms == 0;
+    if (writer->backup_ms != 0) rv = follow_repository(writer, &recorded);
+    /* The cluster is alive even if its changes cannot be stored. */
+    int head_rv = renew_head(writer);
+    if (rv != 0 || head_rv != 0 || writer->backup_ms == 0) return rv != 0 ? rv : head_rv;
     /* At most one segment may be unrecorded (history.h), so full disks pause the writer. */
     if ((progress->id != recorded.id || progress->backup_ms != recorded.backup_ms) &&
         backup_progress_write(task, writer->repository, progress) != 0)
         return 0;
+    uint32_t previous_id = progress->id;
     rv = capture_changes(&writer->capture, progress);
     writer->is_writing = rv == 0;
+    if (progress->id != previous_id) postpone_renewal(writer);
     /* The next call notices if this fails, or if another writer was faster. */
     if (rv == 0) (void)!backup_progress_write(task, writer->repository, progress);
     return rv;
@@ -171,7 +255,7 @@ int continuous_write(struct continuous_writer *writer)
 
 void continuous_recheck(struct continuous_writer *writer)
 {
-    writer->written_ms = 0;
+    writer->check_ms = 0;
 }
 
 int continuous_tidy(struct continuous_writer *writer, uint64_t until_ms)

@@ -1,15 +1,17 @@
 /* admin/backup/continuous/writer.h -- continues a repository's newest backup with segments.
  *
- * A writer lists the repository only when it takes over, and when the cluster records a new backup.
- * It keeps the segments of the last two backups in a month, and deletes the older ones.
+ * A writer regularly checks that the files which it builds on are still there. It stores missing
+ * segments again itself, and asks for a new backup if anything else is missing. It keeps the
+ * segments of the last two backups in a month, and deletes the older ones.
  *
  * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error.
- * Tests: continuous_test. */
+ * Tests: continuous_test, repository_head_test. */
 #ifndef ADMIN_BACKUP_CONTINUOUS_WRITER_H_
 #define ADMIN_BACKUP_CONTINUOUS_WRITER_H_
 
 #include "admin/backup/continuous/capture.h"
 #include "admin/backup/continuous/files.h"
+#include "admin/backup/repository/head.h"
 #include "admin/cli/survey.h"
 
 struct continuous_writer {
@@ -22,15 +24,20 @@ struct continuous_writer {
     struct capture capture; /* The fields after this one are private. */
     int64_t written_ms;     /* The wall clock at the last continuous_write. */
     struct segment_list obsolete;
+    struct repository_head head;
+    uint64_t every_ms;
+    /* The event loop's times at which to check the repository, read the head back, and renew it. */
+    uint64_t check_ms, read_back_ms, renewal_ms;
 };
 
-/* Open the scheduled repository. *out is large, and must be zeroed. It uses the memory of
- * link->task. Call continuous_close even after a failure. */
+/* Open the scheduled repository, for a call of continuous_write every `every_ms`. *out is large,
+ * and must be zeroed. It uses the memory of link->task. Call continuous_close even after a failure.
+ */
 MUST_CHECK int continuous_open(struct cli_link *link, const struct survey *survey,
-                               struct continuous_writer *out);
+                               uint64_t every_ms, struct continuous_writer *out);
 void continuous_close(struct continuous_writer *writer);
-/* Store what has changed since the last segment, whichever writer stored that. Does nothing
- * until the cluster has made a backup in the repository. */
+/* Store what has changed since the last segment, whichever writer stored that. Stores only
+ * the head until the cluster has made a backup in the repository. */
 MUST_CHECK int continuous_write(struct continuous_writer *writer);
 /* Make the next continuous_write check the repository again. */
 void continuous_recheck(struct continuous_writer *writer);

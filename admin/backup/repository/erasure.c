@@ -11,7 +11,8 @@
 #include "raft/s3/lifecycle.h"
 #include "raft/s3/xml.h"
 
-#define LIFECYCLE_RULE "a lifecycle rule with NoncurrentVersionExpiration"
+#define LIFECYCLE_RULE \
+    "a lifecycle rule with NoncurrentVersionExpiration and ExpiredObjectDeleteMarker"
 
 enum { DAY_MS = 24 * 3600 * 1000 };
 

@@ -11,8 +11,11 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "admin/backup/fork.h"
+#include "admin/backup/repository/bucket_rules.h"
 #include "admin/backup/repository/env_file.h"
 #include "admin/backup/repository/erasure.h"
+#include "admin/backup/repository/head.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/scheduled.h"
 #include "admin/cli/machine.h"
@@ -46,8 +49,8 @@ static const struct command_option OPTIONS[] = {
      "empty",
      OPTION_FLAG(init_options, new_key)},
     {"take-over", NULL,
-     "Use the folder even if it belongs to another cluster, as after a restore, or has lost its "
-     "backups",
+     "Use the folder even if it belongs to another cluster, as after a restore, or is on another "
+     "disk now",
      OPTION_FLAG(init_options, take_over)},
     {OPTION_GROUP(init_options, folder, FOLDER_OPTIONS)},
     {0},
@@ -128,37 +131,48 @@ static int open_folder(struct init *init, struct cli_link *link, const char *nam
     return rv != 0 ? rv : repository_load(&init->folder, &init->repository);
 }
 
-/* Reading the newest backup also checks the key. */
 static int find_last_writer(struct init *init)
 {
-    struct backup_folder month = init->folder;
-    struct series series = {0};
-    struct backup newest = {0};
+    const struct backup_folder *folder = &init->folder;
+    struct backup plain = {0};
     uint64_t damaged;
-    if (month.remote == NULL && access(month.path, F_OK) != 0) return 0;
-    int rv = series_list_all(&month, &series);
-    if (rv == 0) rv = folder_readable(&month, 0, &newest, &damaged);
-    if (rv == 0 && newest.number != 0)
+    if (folder->remote == NULL && access(folder->path, F_OK) != 0) return 0;
+    int rv = folder_readable(folder, 0, &plain, &damaged);
+    if (rv == 0 && plain.number != 0)
         rv = cli_fail(EXIT_FAILED,
                       "%s has backups that were made without --monthly: use another folder",
-                      month.path);
-    for (size_t i = series.count; rv == 0 && newest.number == 0 && i-- > 0;) {
-        if (series_is_set_aside(series.names[i])) continue;
-        folder_enter(&month, series.names[i]);
-        rv = folder_readable(&month, 0, &newest, &damaged);
-    }
-    init->last_writer = newest.cluster;
-    backup_free(&newest);
-    free(series.names);
-    return rv;
+                      folder->path);
+    backup_free(&plain);
+    return rv != 0 ? rv : repository_last_writer(folder, &init->last_writer);
 }
 
-static int check_owner(const struct init *init)
+/* If a former owner took the repository back, the next restore would lose its successor's data. */
+static int check_take_over(const struct init *init)
+{
+    uint64_t owner = init->repository.cluster;
+    bool was_owned, descends;
+    if (owner == 0 || owner == client_cluster(init->task->client)) return 0;
+    int rv = repository_was_owned(&init->folder, &was_owned);
+    if (rv == 0 && was_owned)
+        return cli_fail(EXIT_FAILED,
+                        "cluster %016" PRIx64
+                        " has replaced this one as the owner of %s, which cannot be undone. To "
+                        "continue with this cluster, give it a new repository",
+                        owner, init->folder.path);
+    if (rv != 0) return rv;
+    int err = fork_has_predecessor(init->task, owner, &descends);
+    if (err != 0) return cli_fail(EXIT_FAILED, "cannot read from the cluster: %s", err_text(err));
+    return descends ? 0 : head_require_silence(&init->folder, "Use another folder");
+}
+
+static int check_owner(struct init *init)
 {
     const char *path = init->folder.path;
     if (init->needs_new_key && (init->last_writer != 0 || init->repository.generation > 0))
         return cli_fail(EXIT_FAILED, "%s has backups without a key: use another folder", path);
-    if (init->options.take_over) return 0;
+    int rv = repository_recall(&init->folder, &init->repository);
+    if (rv != 0 || (init->repository.id != 0 && init->repository.cluster == 0)) return rv;
+    if (init->options.take_over) return check_take_over(init);
     if (init->repository.generation == 0 && init->last_writer != 0 &&
         init->last_writer != client_cluster(init->task->client))
         return cli_fail(EXIT_FAILED,
@@ -166,6 +180,17 @@ static int check_owner(const struct init *init)
                         "). If this cluster replaces that one, add --take-over",
                         path, init->last_writer);
     return repository_check(&init->folder, &init->repository, REPOSITORY_A_BACKUP);
+}
+
+/* A repository that exists gets only a warning, because backups that expire are better than none.
+ */
+static int check_bucket_rules(const struct init *init)
+{
+    const char *problem = bucket_rules_problem(&init->folder);
+    if (problem != NULL && init->last_writer == 0 && init->repository.id == 0)
+        return cli_fail(EXIT_FAILED, "%s: %s", init->folder.path, problem);
+    if (problem != NULL) fprintf(stderr, "parley: warning: %s\n", problem);
+    return 0;
 }
 
 /* ---- planning backup.env ---- */
@@ -326,7 +351,9 @@ static int save_identity(struct init *init)
     new->keep = thinning_text(init->task, &init->options.rules);
     bool owned = old.cluster == new->cluster;
     int rv = owned && strcmp(old.keep, new->keep) == 0 ? 0 : repository_save(&init->folder, new);
-    if (rv != 0 || (owned && init->last_writer != 0 && !init->options.take_over)) return rv;
+    /* A new record would say that the repository has no backup yet. */
+    if (rv != 0 || (owned && init->last_writer != 0 && repository_is_recorded(&init->folder, new)))
+        return rv;
     int err = repository_record(&init->folder, new, true, json_object());
     return err == 0 ? 0
                     : cli_fail(EXIT_FAILED, "cannot record the repository in the cluster: %s",
@@ -382,6 +409,7 @@ static int run(struct cli *cli)
     if (rv == 0) rv = open_folder(&init, cli->link, cli->words[0]);
     if (rv == 0) rv = find_last_writer(&init);
     if (rv == 0) rv = check_owner(&init);
+    if (rv == 0) rv = check_bucket_rules(&init);
     if (rv == 0) rv = plan_place(&init, &given->folder);
     if (rv == 0) rv = plan_rules(&init);
     if (rv == 0) plan_contents(&init);

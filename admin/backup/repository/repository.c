@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/machine.h"
@@ -53,18 +54,59 @@ static int decode(struct task *task, struct slice bytes, struct repository *out)
     return 0;
 }
 
-int repository_load(const struct backup_folder *folder, struct repository *out)
+static int load_generation(const struct backup_folder *folder, uint64_t generation,
+                           struct repository *out)
 {
     char path[BACKUP_PATH_BYTES];
     struct buf *bytes = task_buf(folder->link->task);
-    *out = (struct repository){.keep = ""};
-    int err = find_newest(folder, &out->generation);
-    if (err != 0) return folder_fail(folder, folder->path, err);
-    if (out->generation == 0) return 0;
-    folder_file_path(path, path_in(folder, "/repository"), out->generation, SUFFIX);
-    err = backup_file_load(folder->env, path, &folder->named_key, FILE_BYTES_MAX, bytes);
+    *out = (struct repository){.generation = generation, .keep = ""};
+    if (generation == 0) return 0;
+    folder_file_path(path, path_in(folder, "/repository"), generation, SUFFIX);
+    int err = backup_file_load(folder->env, path, &folder->named_key, FILE_BYTES_MAX, bytes);
     if (err == 0) err = decode(folder->link->task, buf_bytes(bytes), out);
     return err == 0 || folder_is_damage(folder, err) ? 0 : folder_fail(folder, path, err);
+}
+
+int repository_load(const struct backup_folder *folder, struct repository *out)
+{
+    uint64_t generation;
+    *out = (struct repository){.keep = ""};
+    int err = find_newest(folder, &generation);
+    return err != 0 ? folder_fail(folder, folder->path, err)
+                    : load_generation(folder, generation, out);
+}
+
+int repository_was_owned(const struct backup_folder *folder, bool *found)
+{
+    struct folder_numbers generations;
+    struct repository earlier;
+    int err = folder_list_files(folder, path_in(folder, "/repository"), SUFFIX, &generations);
+    int rv = err == 0 ? 0 : folder_fail(folder, folder->path, err);
+    *found = false;
+    for (size_t i = 0; rv == 0 && !*found && i + 1 < generations.count; i++) {
+        rv = load_generation(folder, generations.numbers[i], &earlier);
+        *found = earlier.cluster == client_cluster(folder->link->client);
+    }
+    free(generations.numbers);
+    return rv;
+}
+
+int repository_last_writer(const struct backup_folder *folder, uint64_t *cluster)
+{
+    struct backup_folder month = *folder;
+    struct series series = {0};
+    struct backup newest = {0};
+    uint64_t damaged;
+    int rv = series_list_all(folder, &series);
+    for (size_t i = series.count; rv == 0 && newest.number == 0 && i-- > 0;) {
+        if (series_is_set_aside(series.names[i])) continue;
+        folder_enter(&month, series.names[i]);
+        rv = folder_readable(&month, 0, &newest, &damaged);
+    }
+    *cluster = newest.cluster;
+    backup_free(&newest);
+    free(series.names);
+    return rv;
 }
 
 int repository_load_parent(const struct backup_folder *folder, struct backup_folder *parent,
@@ -142,6 +184,7 @@ int repository_record(const struct backup_folder *folder, const struct repositor
                   json_of_text(slice_str(host)), "cluster",
                   json_of_uint(client_cluster(task->client)), "repository",
                   json_of_uint(repository->id), "updated_ms", (json_int_t)env_wall_ms(task->env)));
+    json_object_set_new(facts, "mount", json_of_text(folder_mount(folder)));
     if (host[0] != '\0') json_object_set_new(facts, "machine", json_of_uint(machine_number()));
     int err = record_write(task, RECORD_BACKUP_FOLDER, name, facts);
     if (err == ERR_TOO_BIG && (err = delete_oldest_record(task)) == 0)
@@ -165,6 +208,60 @@ void repository_record_unused(struct task *task, const char *path)
 }
 
 /* ---- comparing the two ---- */
+
+/* Set *record to the cluster's record of the folder, or to NULL. */
+static int find_record(const struct backup_folder *folder, const json_t **record)
+{
+    char host[HOST_NAME_MAX + 1];
+    const json_t *all = records_read(folder->link->task, HEALTH_STREAM, RECORD_BACKUP_FOLDER);
+    /* A network mount that is missing looks like a local folder. */
+    const json_t *local = json_object_get(all, record_name(folder, false, host));
+    const json_t *mount = json_object_get(all, record_name(folder, true, host));
+    *record =
+        health_number(mount, "updated_ms") > health_number(local, "updated_ms") ? mount : local;
+    return all != NULL
+               ? 0
+               : cli_fail(EXIT_FAILED,
+                          "cannot read the cluster's record of its backups: check `parley status`");
+}
+
+bool repository_is_recorded(const struct backup_folder *folder, const struct repository *repository)
+{
+    const json_t *record;
+    return find_record(folder, &record) == 0 &&
+           (uint64_t)health_number(record, "repository") == repository->id;
+}
+
+int repository_recall(const struct backup_folder *folder, struct repository *repository)
+{
+    uint64_t cluster = client_cluster(folder->link->client), last_writer;
+    const json_t *record;
+    if (repository->id != 0) return 0;
+    int rv = find_record(folder, &record);
+    if (rv != 0 || health_number(record, "repository") == 0 ||
+        (uint64_t)health_number(record, "cluster") != cluster ||
+        !slice_equal(json_member_slice(record, "mount"), folder_mount(folder)))
+        return rv;
+    rv = repository_last_writer(folder, &last_writer);
+    if (rv == 0 && (last_writer == 0 || last_writer == cluster))
+        repository->id = (uint64_t)health_number(record, "repository");
+    return rv;
+}
+
+int repository_open(const struct backup_folder *folder, struct repository *out)
+{
+    struct task *task = folder->link->task;
+    struct thinning_rules rules;
+    int rv = repository_load(folder, out);
+    if (rv != 0 || out->id != 0) return rv;
+    rv = repository_recall(folder, out);
+    if (rv != 0 || out->id == 0) return rv;
+    fprintf(stderr, "parley: warning: the repository %s was emptied or damaged; filling it again\n",
+            folder->path);
+    out->cluster = client_cluster(task->client);
+    if (scheduled_rules(task, &rules)) out->keep = thinning_text(task, &rules);
+    return repository_save(folder, out);
+}
 
 static int check_contents(const struct backup_folder *folder, enum repository_expect expect,
                           int64_t time_ms)
@@ -193,8 +290,8 @@ static int check_contents(const struct backup_folder *folder, enum repository_ex
 int repository_check(const struct backup_folder *folder, const struct repository *repository,
                      enum repository_expect expect)
 {
-    char host[HOST_NAME_MAX + 1];
     uint64_t cluster = client_cluster(folder->link->client);
+    const json_t *record;
     if (repository->generation > 0 && repository->id == 0)
         return cli_fail(EXIT_FAILED,
                         "the identity of the repository %s is damaged. If it belongs to this "
@@ -203,16 +300,10 @@ int repository_check(const struct backup_folder *folder, const struct repository
     if (repository->generation > 0 && repository->cluster != cluster)
         return cli_fail(EXIT_FAILED,
                         "the repository %s belongs to another cluster (%016" PRIx64
-                        "). If this cluster replaces that one, as after a restore, run " TAKE_OVER,
+                        "). If this cluster was restored from that one, run " TAKE_OVER,
                         folder->path, repository->cluster);
-    const json_t *all = records_read(folder->link->task, HEALTH_STREAM, RECORD_BACKUP_FOLDER);
-    if (all == NULL)
-        return cli_fail(EXIT_FAILED,
-                        "cannot read the cluster's record of its backups: check `parley status`");
-    /* A network mount that is missing looks like a local folder. */
-    const json_t *record = json_object_get(all, record_name(folder, false, host));
-    const json_t *mount = json_object_get(all, record_name(folder, true, host));
-    if (health_number(mount, "updated_ms") > health_number(record, "updated_ms")) record = mount;
+    int rv = find_record(folder, &record);
+    if (rv != 0) return rv;
     uint64_t id = (uint64_t)health_number(record, "repository");
     if (id != 0 && id != repository->id)
         return cli_fail(EXIT_FAILED,
@@ -221,7 +312,7 @@ int repository_check(const struct backup_folder *folder, const struct repository
                         folder->path,
                         repository->id != 0 ? ", and another one is in its place" : "");
     int64_t time_ms = health_number(record, "time_ms");
-    if (expect == REPOSITORY_ANYTHING || time_ms == 0 ||
+    if (expect == REPOSITORY_ANYTHING || repository->id != 0 || time_ms == 0 ||
         (uint64_t)health_number(record, "cluster") != cluster)
         return 0;
     return check_contents(folder, expect, time_ms);

@@ -27,10 +27,21 @@ MUST_CHECK int repository_load(const struct backup_folder *folder, struct reposi
  * Otherwise set *parent to a folder with an empty path. */
 MUST_CHECK int repository_load_parent(const struct backup_folder *folder,
                                       struct backup_folder *parent, struct repository *out);
+/* Set *found if this cluster owned the repository in an earlier generation. */
+MUST_CHECK int repository_was_owned(const struct backup_folder *folder, bool *found);
+/* Set *cluster to the cluster that made the newest backup in any month, or to 0. Reading that
+ * backup also checks the key. */
+MUST_CHECK int repository_last_writer(const struct backup_folder *folder, uint64_t *cluster);
+/* If this cluster's repository was emptied or its identity damaged, set repository->id from the
+ * cluster's record. It stays 0 if the folder may only be unmounted, or another cluster has used it.
+ */
+MUST_CHECK int repository_recall(const struct backup_folder *folder, struct repository *repository);
+/* Like repository_load for the scheduled folder, but write the identity again if it was lost. */
+MUST_CHECK int repository_open(const struct backup_folder *folder, struct repository *out);
 /* Write the next generation. In a bucket, only one of two simultaneous writers succeeds. */
 MUST_CHECK int repository_save(const struct backup_folder *folder, struct repository *repository);
 
-/* What a folder must contain if the cluster has recorded a backup in it. */
+/* What a folder that is no repository must contain if the cluster has recorded a backup in it. */
 enum repository_expect { REPOSITORY_ANYTHING, REPOSITORY_A_MONTH, REPOSITORY_A_BACKUP };
 /* Fail unless the connected cluster may write to the folder. Every writer must call this first. */
 MUST_CHECK int repository_check(const struct backup_folder *folder,
@@ -39,6 +50,9 @@ MUST_CHECK int repository_check(const struct backup_folder *folder,
  * monthly subfolders share one record. Returns 0 or an ERR_*. */
 MUST_CHECK int repository_record(const struct backup_folder *folder,
                                  const struct repository *repository, bool monthly, json_t *facts);
+/* Whether the cluster's record of the folder is about this repository. */
+bool repository_is_recorded(const struct backup_folder *folder,
+                            const struct repository *repository);
 /* Record that no schedule deletes the backups in `path` any longer. A failure is ignored. */
 void repository_record_unused(struct task *task, const char *path);
 

@@ -4,7 +4,7 @@ parley_fuzz(revocations_fuzz parley_chat 60000
 parley_fuzz(inventory_fuzz parley_log 60000
   ${CMAKE_SOURCE_DIR}/admin/backup/objects/inventory.c
   inventory_fuzz.c)
-kit_tests(backup_objects_test continuous_test backup_schedule_test)
+kit_tests(backup_objects_test continuous_test backup_schedule_test repository_head_test)
 script_test(quickstart_restore_test process release)
 kit_tests(backup_test backup_damage_test backup_s3_test backup_strict_s3_test recover_test rollback_test
   salvage_test series_test)

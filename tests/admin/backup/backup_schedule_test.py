@@ -6,7 +6,7 @@ import threading
 import time
 from pathlib import Path
 
-from kit import MonthlyCase, at, cli, main, overwrite, run, until, watch, write_settings
+from kit import MonthlyCase, Repeating, at, cli, main, overwrite, paused, run, until, watch, write_settings
 from with_buckets import CHAT
 from with_repository import InBucket, Machine, segments, wait_until_stored
 
@@ -82,7 +82,8 @@ class Folder(Machine, MonthlyCase):
         writer = self.start_writer()
         self.store("second")
         self.cluster.start(2)
-        cli("restore", "--nodes", at(2)).ok()
+        with paused(writer.pid):
+            cli("restore", "--nodes", at(2)).ok()
         shutil.copytree("etc", "new")
         write_settings(Path("new/parley.ini"), nodes=at(2))
         new = {**os.environ, "PARLEY_CONFIG": os.path.abspath("new/parley.ini"), "PARLEY_NODES": at(2)}
@@ -169,7 +170,7 @@ class Bucket(InBucket):
         self.safe.intercept = lambda request: None
         until(lambda: "job_failed" not in self.conditions())
 
-    def test_a_day_takes_at_most_25000_writes_and_listings_and_idling_none(self):
+    def test_a_day_takes_at_most_30000_writes_and_listings(self):
         def pages(request):
             """Return how many billed requests this stands for at the end of a month, with 16 busy partitions."""
             if "list-type" not in request.query:
@@ -178,8 +179,13 @@ class Bucket(InBucket):
             count = sum(count for name, count in files.items() if re.fullmatch(name, request.query["prefix"]))
             return 0 if "continuation-token" in request.query else count // 1000 + 1
 
+        def record(request):
+            """Keep the requests of the jobs apart from those on the writer's own connection."""
+            if request.key.endswith((".head", ".segment")) and request.method == "PUT":
+                connections.add(threading.current_thread())
+            (own if threading.current_thread() in connections else self.requests).append(request)
+
         def cost_of(action):
-            """Return the number of segments, and of the other requests."""
             def has_settled():
                 count = len(self.requests)
                 for _ in range(3):
@@ -190,20 +196,35 @@ class Bucket(InBucket):
             self.requests.clear()
             action()
             until(has_settled)
-            count = sum(one.method == "PUT" and one.key.endswith(".segment") for one in self.requests)
-            return count, sum(map(pages, self.requests)) - count
+            return sum(map(pages, self.requests))
 
+        def is_check(request):
+            return request.query.get("prefix", "").endswith("/continuous/") and pages(request)
+
+        connections, own = set(), []
+        self.safe.intercept = record
         self.set_intervals(revocations_every=1)
         self.start_writer()
         doomed = self.alice.send(CHAT, "doomed")
-        count, others = cost_of(lambda: self.alice.send(CHAT, k="del", re=doomed))
-        _, hourly = cost_of(lambda: cli("backup").ok())
-        _, daily = cost_of(lambda: [cli("backup", *job).ok() for job in (["verify", "--record"], ["forget", "--yes"])])
-        total = 86400 // 5 + 24 * 60 * others / count + 24 * hourly + daily
-        print(f"{total:.0f} a day: {others / count} for revocations, {hourly} for a backup, {daily} for pruning")
-        self.assertTrue(others > 0 and total <= 25000)
-        cost_of(lambda: cli("job", "report", "housekeeping", "--every", 3600, "--advice", "None").ok())
-        self.assertEqual(self.requests, [])
+        revocations = cost_of(lambda: self.alice.send(CHAT, k="del", re=doomed))
+        hourly = cost_of(lambda: cli("backup").ok())
+        daily = cost_of(lambda: [cli("backup", *job).ok() for job in (["verify", "--record"], ["forget", "--yes"])])
+        self.assertEqual(cost_of(lambda: cli("job", "report", "housekeeping", "--every", 60, "--advice", "No").ok()), 0)
+
+        # The writer stores a segment every second instead of every five, so a day takes 17,280 seconds.
+        with Repeating(lambda number: self.alice.send(CHAT, f"{number}"), pause=0.2):
+            own.clear()
+            until(lambda: any(map(is_check, own)))
+            own.clear()
+            started = time.monotonic()
+            until(lambda: any(map(is_check, own)))
+            seconds = time.monotonic() - started
+            others = sum(bool(pages(one)) for one in own if not one.key.endswith(".segment"))
+        takeover = sum(pages(one) for one in own if not one.key.endswith(".segment"))
+        total = 17280 * (1 + others / seconds) + 24 * 60 * revocations + 24 * (hourly + takeover) + daily
+        print(f"{total:.0f} a day: {others} for a check every {seconds:.0f} rounds, {revocations} for revocations, "
+              f"{hourly} for a backup, {daily} for pruning")
+        self.assertTrue(revocations > 0 and total <= 30000)
 
     def test_two_machines_take_turns(self):
         finishing, may_finish = threading.Event(), threading.Event()

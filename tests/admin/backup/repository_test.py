@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from kit import MonthlyCase, StrictS3, at, cli, clock_at, main, overwrite, write_settings
+from kit import MonthlyCase, StrictS3, at, cli, clock_at, main, overwrite, run, write_settings
 
 CHAT, DAY = "d/alice/alice", 86400
 ENV = Path("etc/backup.env")
@@ -47,13 +47,68 @@ class Repository(MonthlyCase):
         for words in *WRITERS, ["backup", "forget", "--yes"], ["backup", "init", "--take-over"]:
             self.parley(*words, "--key", self.cluster.secret).want("another key", 1, "--key does not match")
         overwrite(max(Path("backups/repository").iterdir()), 70, b"rust")
-        self.refused("is damaged")
+        self.parley("backup", "revocations").want("the identity", 1, "is damaged")
+        self.parley("backup").want("it is repaired", 0, "filling it again")
         shutil.rmtree("backups")
+        self.parley("backup", "backups").want("no copy without the key", 1, "is gone")
+        self.parley("backup").want("it is filled again", 0, "filling it again", "backup 1 contains")
+        self.parley("backup", "init").want("with its rules", 0, "--keep-last 1")
+
+    def test_a_folder_that_is_only_unmounted_is_not_filled_again(self) -> None:
+        os.mkdir("backups")
+        run("unshare", "--map-root-user", "--mount", "sh", "-c",
+            'mount -t tmpfs none backups && "$0" backup init backups && "$0" backup', self.tested / "parley").ok()
         self.refused("is gone")
         self.parley("backup", "init").want("a missing mount", 1, "is gone")
-        self.assertFalse(Path("backups").exists())
+        self.assertEqual(os.listdir("backups"), [])
         self.parley("backup", "init", "--take-over").ok()
         self.parley("backup").ok()
+
+    def test_a_restored_cluster_adds_no_plain_copy_to_an_encrypted_folder(self) -> None:
+        place = "backups", "--monthly"
+        cli("backup", *place, "--key", self.cluster.secret).ok()
+        self.restore("backups", "--key", self.cluster.secret)
+        self.parley("backup", *place).want("no key", 1, "the file is encrypted")
+        self.parley("backup", *place, "--key", self.cluster.secret).ok()
+        self.parley("backup", *place).want("no key again", 1, "the file is encrypted")
+        self.parley("backup", "verify", "backups", "--key", self.cluster.secret).ok()
+
+    def test_until_refuses_local_time_that_is_ahead_of_utc(self) -> None:
+        cli("backup", "backups").ok()
+        for command in ["restore", "--dry-run"], ["backup", "verify"]:
+            berlin = time.strftime("%F %T", time.gmtime(time.time() + 3600))
+            self.parley(*command, "backups", "--until", berlin).want("the future", 2, "future", "UTC")
+            self.parley(*command, "backups", "--until", f"{berlin}.250+01:00").ok()
+
+    def test_a_lifecycle_rule_that_takes_files_away_is_reported(self) -> None:
+        def set_rule(prefix: str, action: str) -> None:
+            rule = f"<L><Rule><Filter><Prefix>{prefix}</Prefix></Filter><Status>Enabled</Status>{action}</Rule></L>"
+            store.intercept = lambda request: (200, rule) if "lifecycle" in request.query else None
+
+        store = StrictS3(self.addCleanup)
+        Path("login").write_text("parley:word\n")
+        init = "backup", "init", "s3://safe/a", "--s3-endpoint", store.url, "--s3-login", "login"
+        expire = "<Expiration><Days>45</Days></Expiration>"
+        move = "<Transition><Days>30</Days><StorageClass>{}</StorageClass></Transition>"
+        for prefix, action in ("", expire), ("a/objects", expire), ("a", move.format("DEEP_ARCHIVE")):
+            set_rule(prefix, action)
+            self.parley(*init).want(action, 1, "lifecycle rule")
+        self.assertEqual(store.objects, {})
+        for prefix, action in (("b/", expire), ("", move.format("STANDARD_IA")),
+                               ("", "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>")):
+            set_rule(prefix, action)
+            self.assertNotIn("warning", self.parley(*init).ok().out)
+        set_rule("", expire)
+        for words in ["backup", "init"], ["backup"], ["status"]:
+            self.parley(*words).want("the backups continue", 0, "lifecycle rule with an Expiration")
+
+    def test_a_server_that_hides_missing_objects_is_explained(self) -> None:
+        store = StrictS3(self.addCleanup)
+        store.intercept = lambda one: (one.method == "GET" and one.key and one.key not in store.objects
+                                       and store.error(403, "AccessDenied"))
+        Path("login").write_text("parley:word\n")
+        self.parley("backup", "init", "s3://safe/a", "--s3-endpoint", store.url, "--s3-login", "login").want(
+            "the cause", 1, "AccessDenied", "ListBucket without a limit")
 
     def test_a_new_key_goes_with_a_new_repository(self) -> None:
         key = Path("etc/backup.key")

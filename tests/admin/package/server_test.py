@@ -412,6 +412,27 @@ class Server(unittest.TestCase):
                 agent.check_front_end()
             self.assertEqual(bool(agent.problems), reported, seconds)
 
+    def test_a_renewal_that_keeps_failing_is_tried_once_a_day(self):
+        server, agent = self.server, self.server.Agent()
+        for due, hours, tries in (True, range(1, 24 * 30), 33), (False, [1000], 0), (True, range(1001, 1004), 2):
+            server.is_due = mock.Mock(return_value=due)
+            server.systemctl.reset_mock()
+            for hour in hours:
+                with mock.patch("time.monotonic", return_value=hour * 3601):
+                    agent.renew_if_due("chat.example.org")
+            self.assertEqual(server.systemctl.call_count, tries)
+
+    def test_certbot_uses_the_outbound_proxy(self):
+        server, seen = self.server, self.work / "seen"
+        (self.work / "certbot").write_text(f'#!/bin/sh\necho "$https_proxy $no_proxy" >{seen}\nexit 1\n')
+        (self.work / "certbot").chmod(0o755)
+        (self.work / "login").write_text("ana:p@ss:word\r\n")
+        (server.ETC / "shared.ini").write_text("outbound-proxy = http://127.0.0.1:9\nno-proxy = a.example b.example\n"
+                                               f"outbound-proxy-login = {self.work}/login\n")
+        with mock.patch.dict(os.environ, PATH=f"{self.work}:{os.environ['PATH']}"):
+            self.assertRaises(server.Failure, server.renew_web_certificate, "chat.example.org", "https://ca", "")
+        self.assertEqual(seen.read_text(), "http://ana:p%40ss%3Aword@127.0.0.1:9 a.example,b.example\n")
+
     def test_a_refused_recovery_puts_the_data_back(self):
         server, real = self.server, self.server.attempt
         server.attempt = lambda *words: real("true") if words[0] == "systemctl" else real(*words)

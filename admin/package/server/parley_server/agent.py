@@ -33,7 +33,9 @@ REPORT_SECONDS = 60
 RETRY_SECONDS = 5
 ROUND_SECONDS_MAX = 600  # After this, SIGALRM ends a stuck agent, and systemd starts a new one.
 STOPPED_SECONDS = 30  # A front-end that is down for less may just be restarting.
-RENEWAL_RETRY_SECONDS = 3600  # Let's Encrypt allows five failures per hour.
+# The pause after a failed renewal doubles, because Let's Encrypt suspends a name that keeps failing.
+RENEWAL_RETRY_SECONDS = 3600
+RENEWAL_RETRY_SECONDS_MAX = 24 * 3600
 
 
 class Agent:
@@ -41,6 +43,7 @@ class Agent:
         self.cluster = Cluster()
         self.problems: list[str] = []
         self.next_renewal = 0.0
+        self.renewal_pause = RENEWAL_RETRY_SECONDS
         self.front_end_down_since: float | None = None
 
     @contextlib.contextmanager
@@ -98,10 +101,18 @@ class Agent:
             with self.step():
                 follow_backups(take_over=False)
         # Every machine also has a timer for this, in case the first one cannot reach the certificate authority.
-        if (manages_https() and own_number() == min(status.up, default=0) and time.monotonic() > self.next_renewal
-                and is_due(server["host"])):
-            self.next_renewal = time.monotonic() + RENEWAL_RETRY_SECONDS
+        if manages_https() and own_number() == min(status.up, default=0):
+            self.renew_if_due(server["host"])
+
+    def renew_if_due(self, host: str) -> None:
+        if time.monotonic() <= self.next_renewal:
+            return
+        if is_due(host):
+            self.next_renewal = time.monotonic() + self.renewal_pause
+            self.renewal_pause = min(2 * self.renewal_pause, RENEWAL_RETRY_SECONDS_MAX)
             systemctl("start", "--no-block", "parley-renew")
+        else:
+            self.renewal_pause = RENEWAL_RETRY_SECONDS
 
     def check_units(self) -> None:
         timers = ["parley-renew.timer", *filter(is_enabled, BACKUP_TIMERS)]

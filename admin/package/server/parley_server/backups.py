@@ -101,7 +101,7 @@ def set_local_backups_aside() -> None:
     folder = Path(backup_setting("DIR"))
     target = old_name(folder / "parley")
     for path in [*folder.glob("[0-9][0-9][0-9][0-9]-[01][0-9]*"), *folder.glob("objects-*"),
-                 *folder.glob("repository")]:
+                 *folder.glob("repository"), *folder.glob("head")]:
         target.mkdir(mode=0o700, exist_ok=True)
         path.rename(target / path.name)
     if target.exists():

@@ -26,7 +26,7 @@ global_defs {{
     script_user nobody
 }}
 vrrp_script ready {{
-    script "/usr/bin/curl --silent --fail --insecure --output /dev/null https://127.0.0.1/readyz"
+    script "/usr/bin/curl --silent --fail --insecure --noproxy 127.0.0.1 --output /dev/null https://127.0.0.1/readyz"
     interval 2
     fall 2
     rise 1

@@ -5,10 +5,11 @@ import re
 import ssl
 import time
 from pathlib import Path
+from urllib.parse import quote
 
 from .certificates import lifetime
 from .cluster import Cluster, is_clustered
-from .files import content, read, saved, value, write_content
+from .files import content, read, saved, value, values, write_content
 from .network import address_hints, all_addresses
 from .paths import CERTBOT, CERTBOT_LOG, ETC, RELOAD_PENDING, STATE, WEBROOT, WEB_CERTIFICATE
 from .system import Failure, attempt, run
@@ -25,10 +26,13 @@ ACME_ADVICE = [
     (r"Type:\s+unauthorized", "Another web server answers on port 80 of {host}. Check that every A and AAAA record of "
      "the name points to this machine, and not to an old server or a CDN."),
     (r"Type:\s+caa", "A CAA record in the DNS forbids this certificate authority to issue certificates for {host}."),
+    (r"temporarily prevented|unpause", "The certificate authority has paused requests for {host} after many failures. "
+     "Fix their cause, and open the link below."),
     (r"rateLimited|too many", "The certificate authority's rate limit is reached. Wait until the time that it names."),
     (r"CERTIFICATE_VERIFY_FAILED", "This machine does not trust the certificate of {server}. Check the clock. For a "
      "private authority, put its root certificate in /usr/local/share/ca-certificates and run update-ca-certificates."),
-    (r"ConnectionError|ConnectTimeout|Requesting \S+:", "This machine cannot reach {server}. Allow outgoing HTTPS."),
+    (r"ConnectionError|ConnectTimeout|Requesting \S+:", "This machine cannot reach {server}. Allow outgoing HTTPS, "
+     "or set `outbound-proxy`."),
 ]
 
 
@@ -92,6 +96,20 @@ def logged_problem() -> str:
     return ""
 
 
+def proxy_variables() -> dict[str, str]:
+    """Return the environment that sends certbot's requests through chatd's outbound proxy, if it has one."""
+    def setting(name: str) -> list[str]:
+        files = [path for path in (ETC / "chatd.ini", ETC / "shared.ini") if path.exists()]
+        return next(filter(None, (values(path, name) for path in files)), [])
+
+    if not (proxy := "".join(setting("outbound-proxy")[:1])):
+        return {}
+    for login in setting("outbound-proxy-login")[:1]:
+        user, _, password = read(ETC / login).strip().partition(":")
+        proxy = proxy.replace("://", f"://{quote(user, safe='')}:{quote(password, safe='')}@", 1)
+    return {"https_proxy": proxy, "no_proxy": ",".join(" ".join(setting("no-proxy")).split())}
+
+
 def renew_web_certificate(host: str, server: str, email: str, *, forced: bool = False) -> None:
     """Get a certificate unless certbot has one that is not due yet, and install it."""
     WEBROOT.mkdir(exist_ok=True)
@@ -106,7 +124,7 @@ def renew_web_certificate(host: str, server: str, email: str, *, forced: bool = 
                    *method, "--cert-name", host, "--domains", host,
                    "--force-renewal" if forced or is_clustered() else "--keep-until-expiring",
                    "--config-dir", CERTBOT, "--work-dir", STATE / "work", "--logs-dir", STATE / "logs",
-                   "--max-log-backups", "20")
+                   "--max-log-backups", "20", variables=proxy_variables())
     if done.returncode != 0:
         output = done.stdout + done.stderr
         if "AttributeError" in output:

@@ -51,6 +51,8 @@ def parse_arguments() -> argparse.Namespace:
                         help="Continue with this machine's data after all other machines are lost for good")
     source.add_argument("--adopt", metavar="DIR", type=Path,
                         help="Manage a cluster that was installed step by step; DIR has its ca.key")
+    command.add_argument("--revocations", choices=["none"],
+                         help="Let --recover continue without the backups, if those are lost too")
     command.add_argument("--backup-key", metavar="FILE",
                          help=f"Read the key for --restore from FILE (default: {BACKUP_KEY}, or a prompt)")
     command.add_argument("--s3-endpoint", metavar="URL", type=single_word, help="Use the S3 server at URL")

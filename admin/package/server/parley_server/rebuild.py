@@ -6,7 +6,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from .backups import BACKUP_SERVICES, BACKUP_UNITS, backup_setting, bucket_options, is_bucket, without
+from .backups import BACKUP_SERVICES, BACKUP_UNITS, bucket_options, is_bucket, without
 from .certificates import certificates_of, renew_internal_certificates
 from .cluster import Cluster, LOCAL_NODE, set_nodes
 from .files import (SETTINGS_HEADER, change, content, old_name, save, saved, set_aside, value, values, write,
@@ -56,7 +56,8 @@ def check_cluster_is_lost(folder: Path) -> None:
                           "continue without that node, run `systemctl disable --now logd chatd` on its machine.")
 
 
-def restore_settings(source: list[str], backup_dir: str | None = None, *, replaces_cluster: bool = False) -> None:
+def restore_settings(source: list[str], backup_dir: str | None = None, *, replaces_cluster: bool = False,
+                     has_floating_address: bool = False) -> None:
     """Take the settings and secrets from a backup, if it has any."""
     draft = STATE / "restored-settings"
     shutil.rmtree(draft, ignore_errors=True)
@@ -78,7 +79,7 @@ def restore_settings(source: list[str], backup_dir: str | None = None, *, replac
             write(draft / SETTINGS.name, SETTINGS_HEADER)
         for path in CLUSTER_ID, KEEPALIVED:
             (draft / path.name).unlink(missing_ok=True)
-        if floating := value(draft / SETTINGS.name, "floating-address"):
+        if (floating := value(draft / SETTINGS.name, "floating-address")) and not has_floating_address:
             print(f"The old cluster had a floating address. This one uses it only with --floating-address {floating}.")
         change(draft / SETTINGS.name, {"floating-address": [], "rebuilding": ["yes"]})
         if values(draft / "logd.ini", "client") != [LOCAL_NODE]:
@@ -110,9 +111,11 @@ def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
     """Return the arguments of `parley restore`."""
     key = restore_key(options, scratch)
     source = restore_source(options, key)
-    replaces_cluster = bool(options.machines) or options.floating_address not in (None, "none")  # Or it may be a test.
+    has_floating_address = options.floating_address not in (None, "none")
+    replaces_cluster = bool(options.machines) or has_floating_address  # Or it may be a test.
     if not CLUSTER_ID.exists():
-        restore_settings(source, options.backup_dir, replaces_cluster=replaces_cluster)
+        restore_settings(source, options.backup_dir, replaces_cluster=replaces_cluster,
+                         has_floating_address=has_floating_address)
         if not BACKUP_KEY.exists():
             write_content(BACKUP_KEY, content(key))
         save({"rebuilding": "yes"})
@@ -142,7 +145,7 @@ def undo_recovery() -> None:
     print(f"The recovery could not start, so the data is back in {DATA}.")
 
 
-def recover() -> None:
+def recover(revocations: str | None = None) -> None:
     """Make this machine's data a new cluster of one. The node keeps its address, where the old ones will find it."""
     client = value(ETC / "logd.ini", "client")
     if not saved("recovering-from"):
@@ -162,16 +165,11 @@ def recover() -> None:
     renew_internal_certificates()
     set_nodes([client])
     systemctl("enable", "--now", "logd")
-    backup = [backup_setting("DIR"), *backup_setting("OPTIONS").split()]
-    # The backup adds the revocations that did not reach this machine, and any partition that it lacks.
-    usable = attempt("parley", "backup", "list", *backup).returncode == 0
-    if not usable:
-        print(f"Warning: {backup[0]} has no readable backup, so only this machine's data is used.")
     key = value(ETC / "logd.ini", "data-key")
     try:
         if not (has_data() and Cluster().is_restored()):
             show("parley", "cluster", "recover", saved("recovering-from"), "--nodes", client,
-                 *(["--data-key", key] if key else []), *(["--backup", *backup] if usable else []))
+                 *(["--data-key", key] if key else []), *(["--revocations", revocations] if revocations else []))
     except Failure:
         if not has_data():
             undo_recovery()

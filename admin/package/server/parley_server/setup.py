@@ -47,6 +47,8 @@ def check_setup(options: argparse.Namespace, host: str, floating: str) -> None:
         check_unused()
     if has_data() or not options.restore:
         require_member()
+    if options.revocations and not options.recover:
+        raise Failure("--revocations requires --recover")
     if saved("recovering-from") and not options.recover:
         raise Failure("a recovery is unfinished; run `parley-server setup --recover` again")
     check_name(host)
@@ -66,7 +68,7 @@ def start_cluster(options: argparse.Namespace) -> Status:
             adopt(options.adopt)
         if options.recover:
             require_setup()
-            recover()
+            recover(options.revocations)
         create_settings()
         renew_internal_certificates()
         reload_if_pending()

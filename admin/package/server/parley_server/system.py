@@ -15,8 +15,10 @@ class Failure(Exception):
     """A problem that is reported to the operator without a traceback."""
 
 
-def attempt(*words: str | Path, stdin: str = "") -> subprocess.CompletedProcess[str]:
-    return subprocess.run(words, input=stdin, capture_output=True, text=True, errors="replace")
+def attempt(*words: str | Path, stdin: str = "",
+            variables: dict[str, str] | None = None) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(words, input=stdin, capture_output=True, text=True, errors="replace",
+                          env={**os.environ, **(variables or {})})
 
 
 def run(*words: str | Path) -> str:

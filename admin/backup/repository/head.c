@@ -1,0 +1,164 @@
+/* admin/backup/repository/head.c -- see head.h. */
+#include "admin/backup/repository/head.h"
+
+#include "admin/backup/remote.h"
+#include "chatd/db/cluster.h"
+#include "chatd/proto/duration.h"
+#include "chatd/proto/json.h"
+#include "log/base/pack.h"
+
+#define SUFFIX ".head"
+
+enum {
+    VERSION = 1,
+    FILE_BYTES_MAX = 4096,
+    RENEWAL_MS_MAX = 10 * 60 * 1000,
+    DEFAULT_RENEWAL_MS = 30 * 1000, /* Assumed if the head is damaged. */
+    POLLS = 10,
+};
+
+struct head_content {
+    uint64_t renewal_ms;
+    struct slice subfolder;
+};
+
+static const char *path_of(const struct backup_folder *folder, const char *name)
+{
+    return task_format(folder->link->task, "%.*s/head%s%s", (int)folder->root_len, folder->path,
+                       name[0] != '\0' ? "/" : "", name)
+        .data;
+}
+
+static void add_name(void *names, const char *name)
+{
+    json_object_set_new_nocheck(names, name, json_null());
+}
+
+/* Add the names of the files in `dir` to the keys of `names`. Returns 0 or an ERR_*. */
+static int list_into(const struct backup_folder *folder, const char *dir, json_t *names)
+{
+    int err = env_dir_list(folder->env, dir, add_name, names);
+    return err == ERR_NOT_FOUND || err == ERR_NOT_DIR ? 0 : err;
+}
+
+/* Returns 0 or an ERR_*. */
+static int load(const struct backup_folder *folder, const char *name, struct head_content *out)
+{
+    struct buf *bytes = task_buf(folder->link->task);
+    int err = backup_file_load(folder->env, path_of(folder, name), &folder->named_key,
+                               FILE_BYTES_MAX, bytes);
+    if (err != 0) return err;
+    struct reader r = reader_of(buf_bytes(bytes));
+    if (read_u32(&r) > VERSION) return ERR_VERSION;
+    uint64_t renewal_ms = read_u64(&r);
+    struct slice subfolder = read_slice(&r, SERIES_NAME_BYTES);
+    if (!reader_done(&r) || renewal_ms > RENEWAL_MS_MAX) return ERR_CORRUPT;
+    *out = (struct head_content){renewal_ms, subfolder};
+    return 0;
+}
+
+/* ---- writing ---- */
+
+/* The first call also deletes the heads of other writers. Returns 0 or an ERR_*. */
+static int delete_earlier(const struct backup_folder *folder, const char *previous,
+                          const char *current)
+{
+    json_t *names = db_json(folder->link->task, json_object());
+    int err = previous[0] == '\0' ? list_into(folder, path_of(folder, ""), names) : 0;
+    if (previous[0] != '\0') add_name(names, previous);
+    json_object_del(names, current);
+    for (void *at = json_object_iter(names); at != NULL && (err == 0 || err == ERR_NOT_FOUND);
+         at = json_object_iter_next(names, at))
+        err = env_unlink(folder->env, path_of(folder, json_object_iter_key(at)));
+    /* A bucket that keeps its objects locked must still get new heads. */
+    return err == ERR_NOT_FOUND || (err == ERR_IO && remote_clear_refusal(folder->remote)) ? 0
+                                                                                           : err;
+}
+
+int head_store(const struct backup_folder *folder, uint64_t renewal_ms,
+               struct repository_head *head)
+{
+    const struct repository_head previous = *head;
+    struct repository_head next;
+    struct env *env = folder->link->env;
+    struct buf *bytes = task_buf(folder->link->task);
+    const char *dir = path_of(folder, "");
+    CHECK(renewal_ms <= RENEWAL_MS_MAX);
+    snprintf(next.name, sizeof(next.name), "%014" PRId64 "-%08" PRIx32 SUFFIX, env_wall_ms(env),
+             (uint32_t)env_random(env));
+    snprintf(next.subfolder, sizeof(next.subfolder), "%s", folder->path + folder->root_len);
+    buf_u32(bytes, VERSION);
+    buf_u64(bytes, renewal_ms);
+    buf_slice(bytes, slice_str(next.subfolder));
+    remote_expect_unique(folder->remote);
+    int err = env_dir_make(folder->env, dir);
+    if (err == 0)
+        err = backup_file_save(folder->env, dir, path_of(folder, next.name), &folder->named_key,
+                               buf_bytes(bytes));
+    if (err == 0) *head = next;
+    if (err == 0) err = delete_earlier(folder, previous.name, next.name);
+    return err == 0 ? 0 : folder_fail(folder, dir, err);
+}
+
+bool head_is_stored(const struct backup_folder *folder, const struct repository_head *head)
+{
+    int err = load(folder, head->name, &(struct head_content){0});
+    (void)remote_clear_refusal(folder->remote);
+    return err == 0;
+}
+
+/* ---- watching ---- */
+
+static const char *newest_of(json_t *names)
+{
+    const char *newest = NULL, *name;
+    json_t *value;
+    json_object_foreach(names, name, value)
+    {
+        if (fnmatch("*" SUFFIX, name, 0) == 0 && (newest == NULL || strcmp(name, newest) > 0))
+            newest = name;
+    }
+    return newest;
+}
+
+/* Set *advanced as soon as there is a head or a segment that `names` lacks. Returns 0 or an ERR_*.
+ */
+static int watch(const struct backup_folder *root, const struct head_content *head, json_t *names,
+                 bool *advanced)
+{
+    const char *segments = task_format(root->link->task, "%s%.*s/continuous", root->path,
+                                       (int)head->subfolder.len, (const char *)head->subfolder.data)
+                               .data;
+    uint64_t duration_ms = head->renewal_ms * 3 / 2;
+    output_note("parley: watching %s for %s, in case a cluster still writes to it\n", root->path,
+                DURATION_TEXT((int64_t)duration_ms));
+    int err = list_into(root, segments, names);
+    const size_t count = json_object_size(names);
+    for (unsigned i = 0; i < POLLS && err == 0 && !*advanced; i++) {
+        cli_sleep(root->link, duration_ms / POLLS);
+        err = list_into(root, path_of(root, ""), names);
+        if (err == 0) err = list_into(root, segments, names);
+        *advanced = json_object_size(names) > count;
+    }
+    return err;
+}
+
+int head_require_silence(const struct backup_folder *folder, const char *advice)
+{
+    struct backup_folder root = *folder;
+    struct head_content head = {DEFAULT_RENEWAL_MS, slice_str(folder->path + folder->root_len)};
+    json_t *names = db_json(folder->link->task, json_object());
+    bool advanced = false;
+    series_leave_month(&root);
+    int err = list_into(&root, path_of(&root, ""), names);
+    const char *newest = newest_of(names);
+    if (err == 0 && newest == NULL) return 0;
+    if (err == 0) err = load(&root, newest, &head);
+    if (err == 0 || folder_is_damage(&root, err)) err = watch(&root, &head, names, &advanced);
+    if (err != 0) return folder_fail(&root, path_of(&root, ""), err);
+    return advanced ? cli_fail(EXIT_FAILED,
+                               "nothing was done, because a cluster is running, and has just "
+                               "written to %s. %s",
+                               root.path, advice)
+                    : 0;
+}

@@ -1,0 +1,31 @@
+/* admin/backup/repository/head.h -- the repository's head, which shows that its cluster is alive.
+ *
+ * The backup service stores a new head whenever it has stored no segment for a while. A restore
+ * watches for either, so it needs neither a correct clock nor a connection to the old nodes.
+ *
+ * Thread: blocks, and runs the event loop. Errors: 0, or an exit code after printing an error.
+ * Format: log/FORMAT.md, "The repository". Tests: repository_head_test. */
+#ifndef ADMIN_BACKUP_REPOSITORY_HEAD_H_
+#define ADMIN_BACKUP_REPOSITORY_HEAD_H_
+
+#include "admin/backup/series.h"
+
+enum { HEAD_NAME_BYTES = 40 };
+
+/* The last head that this process has stored. It starts as zeroes. */
+struct repository_head {
+    char name[HEAD_NAME_BYTES];
+    char subfolder[SERIES_NAME_BYTES + 1]; /* Where segments go: "/2027-01", or empty. */
+};
+
+/* Store a head that promises another head, or a segment in `folder`, every `renewal_ms`. Delete the
+ * earlier heads. */
+MUST_CHECK int head_store(const struct backup_folder *folder, uint64_t renewal_ms,
+                          struct repository_head *head);
+/* Whether the head can be read back. This prints nothing. */
+bool head_is_stored(const struct backup_folder *folder, const struct repository_head *head);
+/* Fail if a cluster still writes to the repository that has `folder`. If there is a head, this
+ * takes one and a half times its interval. The error ends with `advice`. */
+MUST_CHECK int head_require_silence(const struct backup_folder *folder, const char *advice);
+
+#endif /* ADMIN_BACKUP_REPOSITORY_HEAD_H_ */

@@ -1,0 +1,142 @@
+"""A restore never competes with a living cluster, and the backup service refills a repository that has lost files."""
+import os
+import shutil
+import threading
+from pathlib import Path
+
+from kit import TESTED, ClusterCase, MonthlyCase, Repeating, at, cli, main, paused, until, watch, write_settings
+from with_buckets import CHAT
+from with_repository import InBucket, Machine, segments, wait_until_stored
+
+ALIVE = "a cluster is running"
+
+
+def on_machine_of(node):
+    """Return the environment of a machine that has this one's backup settings, but another cluster."""
+    shutil.copytree("etc", "spare")
+    write_settings(Path("spare/parley.ini"), nodes=at(node))
+    return {**os.environ, "PARLEY_CONFIG": os.path.abspath("spare/parley.ini"), "PARLEY_NODES": at(node)}
+
+
+class Folder(Machine, MonthlyCase):
+    def setUp(self):
+        super().setUp()
+        self.alice.send(CHAT, "backed up")
+        self.set_up_repository(at(1))
+        self.writer = self.start_writer()
+        self.store("stored")
+
+    def test_a_living_cluster_is_neither_restored_nor_robbed_of_its_repository(self):
+        self.cluster.start(2)
+        self.parley("restore", "--nodes", at(2)).want("an idle cluster", 1, ALIVE, "--drill")
+        with Repeating(lambda number: self.alice.send(CHAT, f"{number}"), pause=0.2):
+            self.parley("restore", next(Path("backups").glob("2*")), "--nodes", at(2)).want("a busy one", 1, ALIVE)
+        self.parley("restore", "--dry-run").ok()
+        self.cluster.init(at(2), "--partitions", 1)
+        cli("backup", "init", "--take-over", env=on_machine_of(2)).want("an unrelated cluster", 1, ALIVE)
+        self.store("still backed up")
+        self.assertLessEqual(len(os.listdir("backups/head")), 2)
+
+    def test_a_superseded_cluster_cannot_take_its_repository_back(self):
+        self.writer.kill()
+        self.cluster.start(2)
+        self.parley("restore", "--nodes", at(2)).ok()
+        successor = on_machine_of(2)
+        self.assertNotIn("watching", cli("backup", "init", "--take-over", env=successor).ok().out)
+        self.parley("backup", "init", "--take-over").want("the old cluster", 1, "new repository")
+        cli("backup", env=successor).ok()
+
+    def test_repeating_init_does_not_interrupt_the_backup(self):
+        before = cli("status", "--json").json["backups"][0]["time_ms"]
+        self.parley("backup", "init", "--take-over").ok()
+        self.assertEqual([backup["time_ms"] for backup in cli("status", "--json").json["backups"]], [before])
+        self.store("later")
+
+    def test_a_lost_segment_and_a_lost_backup_file_are_replaced(self):
+        self.store("second")
+        segments()[0].unlink()
+        watch("backup", "verify").ok()
+        os.truncate(next(Path("backups").glob("*/*.rows")), 10)
+        self.writer.says("has lost files", "backup 2 contains")
+        self.store("third")
+        self.assertEqual(self.conditions(), set())
+        self.restore()
+        self.assertEqual(self.texts(CHAT), ["backed up", "stored", "second", "third"])
+
+    def test_segments_of_a_lost_backup_do_not_attach_to_the_next_one(self):
+        self.store("second", "third")
+        with paused(self.writer.pid):
+            for path in *Path("backups").glob("2*/0*"), segments()[0]:
+                path.unlink()
+            self.parley("backup").want("the number is used again", 0, "backup 1 contains")
+            self.parley("restore", "--dry-run").ok()
+            self.assertNotIn("continuous", cli("backup", "list").ok().out)
+        self.store("fourth")
+        self.restore()
+        self.assertEqual(self.texts(CHAT), ["backed up", "stored", "second", "third", "fourth"])
+
+
+class Bucket(InBucket):
+    def test_an_emptied_bucket_is_unhealthy_until_it_is_filled_again(self):
+        may_finish = threading.Event()
+        self.addCleanup(may_finish.set)
+
+        def hold_manifest(request):
+            if request.method == "PUT" and request.key.endswith(".backup"):
+                may_finish.wait(120)
+
+        self.start_writer()
+        self.store("before")
+        self.safe.intercept = hold_manifest
+        self.safe.objects.clear()
+        status = watch("status").says("a restore may lose everything")
+        status.want("it is an error", 10, "is gone or has lost files")
+        self.assertNotIn("would lose the last", status.out)
+        may_finish.set()
+        self.store("after")
+        until(lambda: not self.conditions())
+        self.restore()
+        self.assertEqual(self.texts(CHAT), ["before", "after"])
+
+    def test_a_segment_takes_one_request_and_no_listing_covers_subfolders(self):
+        self.start_writer()
+        self.store("one", "two")
+        self.assertEqual({one.method for one in self.requests if ".segment" in one.key}, {"PUT"})
+        for request in self.requests:
+            if request.query.get("prefix", "").endswith("/"):
+                self.assertEqual(request.query.get("delimiter"), "/", request.query["prefix"])
+
+
+class CutOff(Machine, ClusterCase):
+    def test_a_recovery_waits_for_the_majority_to_die_and_takes_its_last_writes(self):
+        """Node 3's machine reaches the repository, but not the other nodes, whose address it takes to be lost."""
+        nodes = at(1, 2, 3)
+        self.cluster.start(1, 2, 3)
+        self.cluster.init(nodes, "--partitions", 1)
+        self.cluster.front(1, nodes=nodes)
+        self.alice = self.cluster.user("alice")
+        self.set_up_repository(nodes)
+        writer = self.start_writer()
+        self.store("everywhere")
+        self.cluster.stop(3)
+        os.rename(self.cluster.folder(3), "survivor")
+        self.store("only at the majority")
+        self.cluster.start(4)
+
+        def recover(*words):
+            return cli("cluster", "recover", "survivor", "--nodes", at(4), *words, build=TESTED)
+
+        recover().want("the majority works", 1, ALIVE)
+        wait_until_stored()
+        for process in writer, self.cluster.fronts[1]:
+            process.kill()
+        self.cluster.kill(1, 2)
+        os.rename("backups", "unmounted")
+        os.mkdir("backups")
+        recover().want("no repository", 1, "mounted", "--revocations none")
+        os.replace("unmounted", "backups")
+        recover().ok()
+        cli("chat", "tail", CHAT, "--nodes", at(4)).want("both messages", 0, "everywhere", "only at the majority")
+
+
+main()
