@@ -9,7 +9,7 @@ enum { DRILL_PORT = 17000 };
 
 struct restore_command_options {
     struct restore_options restore;
-    bool drill;
+    bool drill, stop;
     const char *dir;
     uint64_t port;
 };
@@ -17,6 +17,8 @@ struct restore_command_options {
 static const struct command_option OPTIONS[] = {
     {"drill", NULL, "Test the backup: run a copy on this machine that cannot touch anything real",
      OPTION_FLAG(restore_command_options, drill)},
+    {"stop", NULL, "With --drill, only check the restore: start no front-end, and delete the copy",
+     OPTION_FLAG(restore_command_options, stop)},
     {"dir", "DIR", "Keep the drill in DIR, replacing any earlier drill there (default: drill)",
      OPTION_NONEMPTY(restore_command_options, dir)},
     {"port", "P", "Set the drill's base port; its web client is on P+1001 (default: 17000)",
@@ -24,9 +26,6 @@ static const struct command_option OPTIONS[] = {
     {"dry-run", NULL,
      "Check the backup and any --nodes, print what would be restored, and change nothing",
      OPTION_FLAG(restore_command_options, restore.dry_run)},
-    {"supersede", NULL,
-     "Replace the old cluster for good: its nodes stop when they reach a new one",
-     OPTION_FLAG(restore_command_options, restore.supersede)},
     {"until", "DATE",
      "Restore the latest state that the backups have from DATE or earlier, such as '2026-12-24 "
      "18:30' (UTC)",
@@ -37,7 +36,7 @@ static const struct command_option OPTIONS[] = {
                    0)},
     RESTORE_REPLICAS_OPTION(restore_command_options, restore.replicas),
     {"revocations", "FOLDER",
-     "Reapply the deletions and access revocations that a newer backup folder records; with "
+     "Reapply the deletions and access revocations in a newer folder or its recovery file; with "
      "'none', data deleted after the backup comes back",
      OPTION_NONEMPTY(restore_command_options, restore.revocations)},
     {"revocations-key", "FILE",
@@ -45,7 +44,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_NONEMPTY(restore_command_options, restore.revocations_key)},
     {"objects", "DIR",
      "Put missing cold history and uploads back into the S3 buckets that logd.ini and chatd.ini in "
-     "DIR name",
+     "DIR name (default: /etc/parley)",
      OPTION_NONEMPTY(restore_command_options, restore.objects)},
     {"salvage", NULL,
      "Restore whatever is readable; damaged partitions may be out of date or empty",
@@ -63,12 +62,10 @@ static int run_drill(struct cli *cli, const struct restore_command_options *opti
                         "a drill starts its own node: leave out --nodes and --replicas");
     if (restore->objects[0] != '\0')
         return cli_fail(EXIT_USAGE, "a drill never writes to a bucket: leave out --objects");
-    if (restore->supersede)
-        return cli_fail(EXIT_USAGE, "a drill never replaces a cluster: leave out --supersede");
     cli->port = options->port != 0 ? options->port : DRILL_PORT;
     cli->tls = (struct tls_settings){0}; /* A drill has its own certificate authority. */
     int rv = cli_absolute(options->dir[0] != '\0' ? options->dir : "drill", cli->dir);
-    return rv != 0 ? rv : dev_drill(cli, restore, cli->words[0]);
+    return rv != 0 ? rv : dev_drill(cli, restore, cli->words[0], options->stop);
 }
 
 static int run(struct cli *cli)
@@ -79,8 +76,8 @@ static int run(struct cli *cli)
     if (options->restore.revocations_key[0] != '\0' && options->restore.revocations[0] == '\0')
         return cli_fail(EXIT_USAGE, "--revocations-key requires --revocations");
     if (options->drill) return run_drill(cli, options);
-    if (options->dir[0] != '\0' || options->port != 0)
-        return cli_fail(EXIT_USAGE, "--dir and --port require --drill");
+    if (options->dir[0] != '\0' || options->port != 0 || options->stop)
+        return cli_fail(EXIT_USAGE, "--dir, --port and --stop require --drill");
     int rv = dry_run && cli->nodes_count == 0 ? restore_open_offline(cli, &options->restore, &job)
                                               : restore_open(cli, &options->restore, &job);
     if (rv != 0) return rv;
@@ -99,10 +96,11 @@ const struct command COMMAND_RESTORE = {
         "Start logd with an empty data directory on every node, and list all the nodes in --nodes. "
         "Messages deleted after the backup stay deleted, and access revoked after it stays "
         "revoked. If the command is interrupted, run it again. A drill needs no nodes, and keeps "
-        "running in the background. FOLDER defaults to that of the scheduled backups.",
+        "running in the background. FOLDER may be a recovery file, and defaults to this machine's "
+        "repository. The new cluster supersedes the old one.",
     .example =
-        "parley restore /var/backups/parley --drill\n"
-        "parley restore /var/backups/parley --nodes 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
+        "parley restore recovery.json --drill\n"
+        "parley restore recovery.json --nodes 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001",
     .shared = CLI_NODES,
     COMMAND_OPTIONS(restore_command_options, OPTIONS),
     .run = run,

@@ -1,5 +1,6 @@
 # admin/backup/: the commands of `parley` that make backups and look after them.
 target_sources(parley PRIVATE
+  at_rest.c
   backup.c
   chain.c
   chain_pieces.c
@@ -29,13 +30,16 @@ target_sources(parley PRIVATE
   objects/refill.c
   objects/uploads.c
   remote.c
+  repository/bucket_rules.c
   repository/env_file.c
   repository/erasure.c
-  repository/bucket_rules.c
   repository/head.c
   repository/init.c
+  repository/ownership.c
+  repository/recovery_file.c
   repository/repository.c
   repository/shared_lock.c
+  repository/successor.c
   repository/space.c
   revocations.c
   revocations_access.c

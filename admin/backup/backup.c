@@ -7,6 +7,7 @@
  * ones. If an earlier file is missing or damaged, its data is copied again. */
 #include <stdlib.h>
 
+#include "admin/backup/at_rest.h"
 #include "admin/backup/chain.h"
 #include "admin/backup/continuous/history.h"
 #include "admin/backup/cut/rows_copy.h"
@@ -33,6 +34,7 @@
 #include "admin/cluster/conditions.h"
 #include "admin/data/hot_rule.h"
 #include "chatd/proto/json.h"
+#include "raft/program/device.h"
 
 struct backup_options {
     struct folder_options folder;
@@ -199,6 +201,21 @@ static bool omits_cold_history(const struct job *job)
            hot_rules_any(rules);
 }
 
+/* Whether the folder would outlast the nodes' machines. */
+static bool is_off_site(const struct job *job)
+{
+    char disk[DEVICE_ID_BYTES];
+    if (folder_is_shared(&job->folder)) return true;
+    if (device_id(job->folder.path, disk) == NULL) return false;
+    for (unsigned i = 0; i < job->cli->nodes_count; i++) {
+        const json_t *node = job->survey.nodes[i].tree;
+        /* A node that does not respond may be this machine's. */
+        if (node == NULL || device_same_machine(disk, json_member_text(node, "disk_id")))
+            return false;
+    }
+    return true;
+}
+
 /* Tell the cluster where the backup is. It is complete even if the cluster cannot record that. */
 static int record_folder(const struct job *job)
 {
@@ -215,7 +232,9 @@ static int record_folder(const struct job *job)
     const char *problem = bucket_rules_problem(&job->folder);
     if (problem != NULL) fprintf(stderr, "parley: warning: %s\n", problem);
     if (problem != NULL) json_object_set_new(facts, "warning", json_string(problem));
-    if (scheduled_is_folder(task, job->cli->words[0])) (void)!scheduled_rules(task, &rules);
+    json_object_set_new(facts, "off_site", json_boolean(is_off_site(job)));
+    if (scheduled_is_folder(task, job->cli->words[0]))
+        (void)!scheduled_repository_rules(task, &job->repository, &rules);
     int rv = erasure_forecast(&job->folder, &rules, job->options->monthly, facts);
     int err = repository_record(&job->folder, &job->repository, job->options->monthly,
                                 json_incref(facts));
@@ -223,7 +242,7 @@ static int record_folder(const struct job *job)
     return rv;
 }
 
-/* Rewrite the identity if someone has edited the rules in backup.env. Also do so with each full
+/* Rewrite the identity if someone has made backup.env keep more. Also do so with each full
  * backup, because a bucket's lifecycle rule may expire or archive old files. */
 static int refresh_identity(const struct job *job)
 {
@@ -233,7 +252,7 @@ static int refresh_identity(const struct job *job)
     const char *keep = job->repository.keep;
     if (job->repository.id == 0) return 0;
     if (scheduled_is_folder(task, job->cli->words[0]) && backup_env_read(task).fault == NULL &&
-        scheduled_rules(task, &rules))
+        scheduled_repository_rules(task, &job->repository, &rules) && thinning_has_rules(&rules))
         keep = thinning_text(task, &rules);
     if (job->objects.previous != 0 && strcmp(keep, job->repository.keep) == 0) return 0;
     int rv = repository_load(&job->folder, &latest); /* It may have changed during the backup. */
@@ -270,6 +289,7 @@ static int backup_make(struct job *job)
     if (rv != 0) return rv;
     rv = revocations_update(folder, job->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT,
                             &time_ms);
+    if (rv == 0) rv = at_rest_write(folder, at_rest_is_on(&job->survey));
     if (rv == 0) rv = copy_rows(job);
     int objects_rv = rv == 0 ? copy_objects(job) : 0;
     if (rv == 0) rv = revocations_update(folder, REVOCATIONS_WAIT, &time_ms);
@@ -382,10 +402,11 @@ static int enter_destination(struct job *job, struct backup_options *options)
 {
     struct backup_folder *folder = &job->folder;
     int rv = folder_find(&options->folder, job->link, job->cli->words[0], folder);
+    if (rv == 0 && at_rest_is_on(&job->survey)) rv = at_rest_require_key(folder);
     remote_reuse_listing(folder->remote);
     if (rv == 0)
-        rv = (job->cli->words[0] == NULL ? repository_open : repository_load)(folder,
-                                                                              &job->repository);
+        rv = (job->cli->words[0] == NULL ? scheduled_repository_open : repository_load)(
+            folder, &job->repository);
     if (rv == 0 && !options->monthly && job->repository.generation == 0) rv = check_parent(folder);
     if (rv != 0) return rv;
     bool owned = job->repository.id != 0;
@@ -431,7 +452,7 @@ static int run_with(struct cli *cli, struct backup_options *options)
     return rv;
 }
 
-/* Without FOLDER, do what parley-backup.service does. */
+/* Without FOLDER, take the options from backup.env. */
 static int use_schedule(struct task *task, struct backup_options *options)
 {
     const char *dir = scheduled_setting(task, "DIR");
@@ -453,7 +474,6 @@ static int run(struct cli *cli)
     struct task *memory = task_create(&scheduler);
     int rv = cli->words[0] == NULL ? use_schedule(memory, &options) : 0;
     if (rv == 0 && cli->words[0] == NULL) rv = machine_require_own(cli, "backup needs FOLDER");
-    if (options.every_s > 0) options.quick |= scheduled_is_on(getenv("PARLEY_BACKUP_QUICK"));
     if (options.rate_mib == 0) options.rate_mib = scheduled_rate_mib(memory, cli->words[0]);
     options.folder.writes = true;
     if (rv == 0) rv = run_with(cli, &options);

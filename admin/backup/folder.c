@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "admin/backup/remote.h"
+#include "admin/backup/repository/recovery_file.h"
 #include "admin/cli/dates.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
@@ -20,7 +21,8 @@
 enum { SECRET_BYTES_MAX = 64 * 1024, SUBFOLDER_BYTES_MAX = 64, LOCK_RETRY_MS = 100 };
 
 const struct command_option FOLDER_OPTIONS[] = {
-    {"key", "FILE", "Encrypt and decrypt with the secret in FILE (at least 32 bytes)",
+    {"key", "FILE",
+     "Encrypt and decrypt with FILE: a secret of at least 32 bytes, or a recovery file",
      OPTION_NONEMPTY(folder_options, key)},
     {"s3-endpoint", "URL", "Use the S3 server at URL (https://HOST) for s3://BUCKET/NAME",
      OPTION_NONEMPTY(folder_options, s3_endpoint)},
@@ -91,6 +93,7 @@ static int key_read(const char *path, struct sealed_key *out)
     struct sealed_key older;
     if (!small_file_read(path, bytes, sizeof(bytes), &secret))
         return cli_fail(EXIT_USAGE, "cannot read the key file %s", path);
+    secret.len = recovery_file_key(bytes, secret.len);
     if (sealed_key_make(secret_trim(secret), &older) == 0) {
         secret = secret_clean(bytes, secret.len);
         secret_warn_of_spaces(path, secret);
@@ -246,15 +249,28 @@ int folder_backup(const struct backup_folder *folder, int64_t until_ms, bool sal
                     until_ms == 0 ? "found" : "found from the --until time or earlier");
 }
 
-static bool is_network_mount(const struct backup_folder *folder)
+/* There are many more kinds of network file system than of local ones, so the latter are listed. */
+bool folder_is_shared(const struct backup_folder *folder)
 {
-    static const uint32_t TYPES[] = {NFS_SUPER_MAGIC, CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC,
-                                     CEPH_SUPER_MAGIC};
+    enum { ZFS = 0x2fc12fc1, JFS = 0x3153464a, NTFS3 = 0x7366746e };
+    static const uint32_t LOCAL_TYPES[] = {EXT4_SUPER_MAGIC,
+                                           XFS_SUPER_MAGIC,
+                                           BTRFS_SUPER_MAGIC,
+                                           ZFS,
+                                           F2FS_SUPER_MAGIC,
+                                           JFS,
+                                           NTFS3,
+                                           0xca451a4e /* bcachefs */,
+                                           MSDOS_SUPER_MAGIC,
+                                           EXFAT_SUPER_MAGIC,
+                                           OVERLAYFS_SUPER_MAGIC,
+                                           TMPFS_MAGIC};
     struct statfs facts;
+    if (folder->remote != NULL) return true;
     if (statfs(folder->path, &facts) != 0) return false;
-    for (size_t i = 0; i < ARRAY_COUNT(TYPES); i++)
-        if ((uint32_t)facts.f_type == TYPES[i]) return true;
-    return false;
+    for (size_t i = 0; i < ARRAY_COUNT(LOCAL_TYPES); i++)
+        if ((uint32_t)facts.f_type == LOCAL_TYPES[i]) return false;
+    return true;
 }
 
 uint64_t folder_id(const struct backup_folder *folder)
@@ -262,7 +278,7 @@ uint64_t folder_id(const struct backup_folder *folder)
     char memory[32];
     struct slice machine;
     uint64_t id = hash64(slice_str(folder->path));
-    bool local = folder->remote == NULL && !is_network_mount(folder) &&
+    bool local = !folder_is_shared(folder) &&
                  small_file_read("/etc/machine-id", memory, sizeof(memory), &machine);
     return local && machine.len > 0 ? id ^ hash64(machine) : id;
 }

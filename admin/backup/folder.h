@@ -47,6 +47,8 @@ void folder_enter(struct backup_folder *folder, const char *subfolder);
 /* Return the id under which the cluster records this folder's backups. It includes the machine's
  * id, because several machines may each have their own folder at the same path. */
 uint64_t folder_id(const struct backup_folder *folder);
+/* Whether other machines can reach the folder, as they can a bucket or a network mount. */
+bool folder_is_shared(const struct backup_folder *folder);
 /* Whether the id depends on the machine, unlike that of a bucket or a network mount. */
 bool folder_is_local(const struct backup_folder *folder);
 /* Describe the file system that has the folder, or would have it: its type and mount point. The

@@ -47,6 +47,7 @@ static const struct command_option OPTIONS[] = {
 
 struct forget_job {
     struct backup_folder folder;
+    struct repository repository;
     struct series series;
     struct thinning_backup *backups; /* Oldest first. Owned. */
     size_t count;
@@ -269,7 +270,8 @@ static int print_result(const struct forget_job *all, const struct forget_option
                                        "objects_deleted", json_of_uint(all->objects_count)));
     /* Rules that were passed for one run say nothing about the future. */
     struct thinning_rules rules;
-    if (!all->is_scheduled || !scheduled_rules(all->folder.link->task, &rules) ||
+    if (!all->is_scheduled ||
+        !scheduled_repository_rules(all->folder.link->task, &all->repository, &rules) ||
         (!thinning_has_rules(&rules) && !repository_exists(&all->folder)))
         rules = options->rules;
     bool predictable = all->count > 0 && !all->skipped;
@@ -344,6 +346,7 @@ static int run(struct cli *cli)
 {
     struct forget_options options = *(const struct forget_options *)cli->options;
     struct forget_job all = {0};
+    bool has_own_rules = thinning_has_rules(&options.rules);
     options.folder.writes = true;
     /* On a machine of the cluster, the locks must also exclude the other machines. */
     bool uses_cluster =
@@ -351,8 +354,10 @@ static int run(struct cli *cli)
     int rv = uses_cluster ? cli_start_client(cli) : cli_start_loop(cli);
     if (rv == 0) rv = choose_rules(cli->link->task, cli->words[0], &options.rules);
     if (rv == 0) rv = folder_find(&options.folder, cli->link, cli->words[0], &all.folder);
-    if (rv == 0) rv = repository_load(&all.folder, &(struct repository){0}); /* Checks the key. */
+    if (rv == 0) rv = repository_load(&all.folder, &all.repository); /* This checks the key. */
     all.is_scheduled = rv == 0 && scheduled_is_folder(cli->link->task, cli->words[0]);
+    if (all.is_scheduled && !has_own_rules)
+        CHECK(scheduled_repository_rules(cli->link->task, &all.repository, &options.rules));
     if (rv == 0) rv = forget(&all, &options);
     if (uses_cluster && cli->link != NULL && !options.dry_run)
         report_result(cli->link->task, &all.folder, rv);

@@ -46,15 +46,6 @@ int fork_save(struct task *task, uint64_t predecessor, const struct revocations_
     return err;
 }
 
-int fork_has_predecessor(struct task *task, uint64_t cluster, bool *found)
-{
-    char key[SCHEMA_NAME_BYTES];
-    struct item_view item = {0};
-    int err = db_get(task, slice_str(RESTORE_STREAM), key_of(RESTORE_FORK, cluster, key), &item);
-    *found = item.value.len > 0;
-    return err;
-}
-
 static const struct buf *forks_of(struct revocations *revocations)
 {
     static const struct buf NONE = {0};

@@ -27,9 +27,6 @@
 MUST_CHECK int fork_save(struct task *task, uint64_t predecessor,
                          const struct revocations_mark ends[], unsigned parts_count,
                          const struct revocations *applied);
-/* Set *found if the connected cluster was restored from `cluster`, directly or not. Returns 0 or an
- * ERR_*. */
-MUST_CHECK int fork_has_predecessor(struct task *task, uint64_t cluster, bool *found);
 
 /* In the functions below, "the `later` cluster" means the cluster that wrote the revocations
  * `later`.

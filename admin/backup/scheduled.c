@@ -5,6 +5,7 @@
 
 #include "admin/backup/remote.h"
 #include "admin/backup/repository/env_file.h"
+#include "admin/backup/repository/recovery_file.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/series.h"
 #include "admin/cluster/conditions.h"
@@ -57,6 +58,31 @@ bool scheduled_rules(struct task *task, struct thinning_rules *out)
     return thinning_parse(keep, out);
 }
 
+bool scheduled_repository_rules(struct task *task, const struct repository *repository,
+                                struct thinning_rules *out)
+{
+    struct thinning_rules stored;
+    if (!scheduled_rules(task, out)) return false;
+    if (thinning_parse(repository->keep, &stored) && thinning_has_rules(&stored))
+        (void)thinning_widen(out, &stored);
+    return true;
+}
+
+int scheduled_repository_open(const struct backup_folder *folder, struct repository *out)
+{
+    struct task *task = folder->link->task;
+    struct thinning_rules rules;
+    int rv = repository_load(folder, out);
+    if (rv != 0 || out->id != 0) return rv;
+    rv = repository_recall(folder, out);
+    if (rv != 0 || out->id == 0) return rv;
+    fprintf(stderr, "parley: warning: the repository %s was emptied or damaged; filling it again\n",
+            folder->path);
+    out->cluster = client_cluster(task->client);
+    if (scheduled_rules(task, &rules)) out->keep = thinning_text(task, &rules);
+    return repository_save(folder, out);
+}
+
 static bool is_inside(const char *name, const char *folder)
 {
     char real_name[PATH_MAX], real_folder[PATH_MAX];
@@ -102,6 +128,13 @@ void scheduled_options(struct task *task, const char *name, struct folder_option
         if (value != NULL && (*option)[0] == '\0' && (!only_key || option == &options->key))
             *option = value;
     }
+}
+
+const char *scheduled_key(struct task *task)
+{
+    struct folder_options options = {"", "", "", "", "", "", .writes = false};
+    scheduled_options(task, scheduled_setting(task, "DIR"), &options);
+    return options.key;
 }
 
 /* Load the newest undamaged manifest. Returns ERR_PERM if it needs a key. */
@@ -150,12 +183,16 @@ int folder_find(const struct folder_options *given, struct cli_link *link, const
             named ? "the folder name is empty"
                   : "this command needs FOLDER, because no readable backup.env names one");
     *options = *given;
+    int rv = named ? recovery_file_open(link->task, &name, options) : 0;
+    bool has_key = options->key[0] != '\0';
     scheduled_options(link->task, name, options);
-    int rv = folder_locate(options, link, name, out);
-    /* Unless it is a repository, a named folder gets the scheduled key only for reads that would
-     * fail without it. */
+    if (options->key[0] == '\0' && !options->writes) options->key = scheduled_key(link->task);
+    if (rv == 0) rv = folder_locate(options, link, name, out);
+    /* Unless it is this machine's repository, a named folder gets the scheduled key only for reads
+     * that would fail without it. */
     if (rv == 0 && options->key[0] != '\0' &&
-        (!named || given->key[0] != '\0' || repository_exists(out) ||
+        (!named || has_key ||
+         (is_inside(name, scheduled_setting(link->task, "DIR")) && repository_exists(out)) ||
          (!options->writes && needs_key(out))))
         rv = folder_use_key(out, options->key);
     return rv;

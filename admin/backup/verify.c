@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "admin/backup/at_rest.h"
 #include "admin/backup/chain.h"
 #include "admin/backup/chain_pieces.h"
 #include "admin/backup/continuous/tail.h"
@@ -214,7 +215,7 @@ static int record_result(struct cli *cli, const struct verify_options *options,
 }
 
 static int verify_folder(struct cli *cli, const struct verify_options *options, const char *name,
-                         struct backup *backup)
+                         struct backup *backup, bool *was_encrypted)
 {
     struct backup_folder folder = {0};
     struct revocations revocations = {0};
@@ -233,6 +234,7 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
             "%s has no readable backup manifest: use `parley restore --salvage` with empty nodes",
             folder.path);
     if (rv == 0) rv = revocations_load(&folder, backup, &revocations);
+    if (rv == 0 && was_encrypted != NULL) rv = at_rest_read(&folder, was_encrypted);
     if (rv == 0 && !options->salvage)
         rv = verify(&folder, backup, revocations.time_ms, options, &cold, &damaged);
     if (options->record && options->until_ms == 0)
@@ -244,14 +246,14 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
 }
 
 int backup_verify(struct cli *cli, const struct folder_options *options, const char *name,
-                  int64_t until_ms, bool salvage, struct backup *out)
+                  int64_t until_ms, bool salvage, struct backup *out, bool *was_encrypted)
 {
     const struct verify_options all = {.folder = *options,
                                        .until_ms = until_ms,
                                        .rows_only = true,
                                        .salvage = salvage,
                                        .cold.url = ""};
-    int rv = verify_folder(cli, &all, name, out);
+    int rv = verify_folder(cli, &all, name, out, was_encrypted);
     cli_disconnect(cli);
     return rv;
 }
@@ -259,7 +261,7 @@ int backup_verify(struct cli *cli, const struct folder_options *options, const c
 static int run(struct cli *cli)
 {
     struct backup backup = {0};
-    int rv = verify_folder(cli, cli->options, cli->words[0], &backup);
+    int rv = verify_folder(cli, cli->options, cli->words[0], &backup, NULL);
     backup_free(&backup);
     return rv;
 }

@@ -8,6 +8,7 @@ target_sources(parley PRIVATE
   find_chat.c
   installed.c
   machine.c
+  memory_file.c
   key_option.c
   link.c
   output.c

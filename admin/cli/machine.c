@@ -73,6 +73,22 @@ uint64_t machine_number(void)
     return number;
 }
 
+static int take_host(void *origin, const struct setting *setting, char fault[SETTINGS_FAULT_BYTES])
+{
+    (void)fault;
+    if (strcmp(setting->name, "host") == 0)
+        snprintf(origin, CLI_PATH_BYTES, "https://%.253s", setting->value);
+    return 0;
+}
+
+bool machine_origin(char out[CLI_PATH_BYTES])
+{
+    char path[CLI_PATH_BYTES], why[SETTINGS_WHY_BYTES];
+    out[0] = '\0';
+    (void)!settings_read(machine_path("server.ini", path), take_host, out, why);
+    return out[0] != '\0';
+}
+
 static int note_retired(void *arg, const struct setting *setting, char fault[SETTINGS_FAULT_BYTES])
 {
     (void)arg;

@@ -16,6 +16,8 @@ bool machine_has(const char *name);
 bool machine_is_in(const struct cli *cli);
 /* Return the number that parley-server has given this machine and its node, or 0. */
 uint64_t machine_number(void);
+/* Write the origin that parley-server has set up, if it has. */
+MUST_CHECK bool machine_origin(char out[CLI_PATH_BYTES]);
 /* Tell the operator if parley-server has taken this machine out of its cluster. */
 void machine_note_if_retired(void);
 /* Return 0 if machine_is_in, or else an exit code after a message that ends with `advice`. */

@@ -8,6 +8,7 @@ target_sources(parley PRIVATE
   cold_nodes.c
   conditions.c
   data_key.c
+  gaps.c
   group_report.c
   init.c
   key_report.c

@@ -80,6 +80,15 @@ json_t *backup_report_read(struct task *task)
         json_object_set_new(shown, "damaged", json_boolean(damaged));
         json_object_set_new(shown, "loss_ms",
                             json_integer(damaged ? env_wall_ms(task->env) : loss_ms(task, record)));
+        int64_t restored_ms = 0;
+        (void)!backup_check_read(task, (uint64_t)health_number(record, "repository"),
+                                 BACKUP_RESTORED, &restored_ms);
+        json_object_set_new(shown, "restored_ms",
+                            restored_ms != 0 ? json_integer(restored_ms) : json_null());
+        /* Version 0.5 recorded only the host, which is empty for a bucket or a network mount. */
+        if (json_object_get(shown, "off_site") == NULL)
+            json_object_set_new(shown, "off_site",
+                                json_boolean(json_member_slice(record, "host").len == 0));
         json_object_del(shown, "mount");
         json_object_del(shown, "cluster");
         json_object_del(shown, "machine");
@@ -104,8 +113,15 @@ void backup_report_print(const json_t *backups)
         if (json_is_true(json_object_get(backup, "damaged")))
             printf("\n  it is damaged or gone, so a restore may lose everything\n  ");
         else
-            printf("\n  a restore would lose the last %s\n  ",
-                   DURATION_TEXT((health_number(backup, "loss_ms") / 1000 + 1) * 1000));
+            printf(
+                "\n  a restore would lose the last %s%s\n  ",
+                DURATION_TEXT((health_number(backup, "loss_ms") / 1000 + 1) * 1000),
+                health_flag(backup, "off_site") ? "" : ", or everything if that machine is lost");
+        if (health_number(backup, "restored_ms") != 0)
+            printf("a restore last worked at %s\n  ",
+                   date_text(health_number(backup, "restored_ms"), time));
+        else
+            printf("the backup service has not tried a restore yet\n  ");
         if (json_object_get(backup, "warning") != NULL) {
             output_escaped(json_member_slice(backup, "warning"));
             printf("\n  ");

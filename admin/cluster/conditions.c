@@ -47,6 +47,8 @@ static bool lacks_front_ends(const struct health_facts *facts)
 {
     bool found = false;
     condition_check(facts, CONDITION_NO_FRONT_END, note_finding, &found);
+    if (json_array_size(facts->front_ends) == 0)
+        condition_check(facts, CONDITION_SITE_DOWN, note_finding, &found);
     return found;
 }
 
@@ -133,7 +135,6 @@ static bool fails_elsewhere(struct task *task, const char *kind, uint64_t every_
                (int64_t)every_s * 1500;
 }
 
-/* The job has the name of its systemd timer, without "parley-". */
 void conditions_record_scheduled(struct task *task, const char *kind, uint64_t every_s)
 {
     const char *name =

@@ -36,10 +36,11 @@ int conditions_report_job(struct cli *cli, const char *kind, uint64_t every_s, i
 /* Only record that such a job is on schedule. */
 void conditions_record_scheduled(struct task *task, const char *kind, uint64_t every_s);
 /* The option that sets the field `every_s` of `struct tag`. */
-#define OPTION_EVERY(tag)                                                                       \
-    "every", "SECONDS",                                                                         \
-        "Declare that a timer runs this command this often, so that three missed runs raise a " \
-        "warning",                                                                              \
+#define OPTION_EVERY(tag)                                                                         \
+    "every", "SECONDS",                                                                           \
+        "Declare that a scheduler runs this command this often, so that three missed runs raise " \
+        "a "                                                                                      \
+        "warning",                                                                                \
         OPTION_NUMBER(tag, every_s, 1, JOB_EVERY_S_MAX, "seconds", 0)
 
 /* Store the last cli_fail message as a health report about the data at `where`. Returns `rv`. */

@@ -8,6 +8,7 @@
 #include "admin/cluster/backup_report.h"
 #include "admin/cluster/change.h"
 #include "admin/cluster/cold_nodes.h"
+#include "admin/cluster/gaps.h"
 #include "admin/cluster/group_report.h"
 #include "admin/cluster/health.h"
 #include "admin/cluster/key_report.h"
@@ -100,13 +101,13 @@ static void status_json(const struct survey *survey, const struct part_view *vie
     }
     int64_t due_ms = upgrade_due_ms(facts);
     char advice[ADVICE_BYTES];
-    output_json(json_pack("{s:b, s:s, s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:O?, s:o}", "healthy",
-                          (int)healthy, "advice", advice_text(survey, advice), "level",
-                          (int)survey_level(survey), "nodes", nodes, "partitions",
-                          health_json(views, count), "encryption_at_rest", key_report_json(keys),
-                          "cold_problems", cold_nodes_problems(survey), "conditions",
-                          conditions_json(facts), "front_ends", front_ends_json(facts), "backups",
-                          backups, "upgrade_ms", due_ms != 0 ? json_integer(due_ms) : json_null()));
+    output_json(json_pack(
+        "{s:b, s:s, s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:O?, s:o, s:o}", "healthy", (int)healthy,
+        "advice", advice_text(survey, advice), "level", (int)survey_level(survey), "nodes", nodes,
+        "partitions", health_json(views, count), "encryption_at_rest", key_report_json(keys),
+        "cold_problems", cold_nodes_problems(survey), "conditions", conditions_json(facts),
+        "front_ends", front_ends_json(facts), "backups", backups, "upgrade_ms",
+        due_ms != 0 ? json_integer(due_ms) : json_null(), "gaps", gaps_find(facts, backups)));
 }
 
 static bool cert_expires_soon(const json_t *tree)
@@ -342,7 +343,12 @@ static void status_table(const struct survey *survey, const struct part_view *vi
     if (large) problems_print(survey, facts);
     char advice[ADVICE_BYTES];
     if (advice_text(survey, advice)[0] != '\0') printf("%s\n", advice);
-    printf("%s\n", healthy ? "healthy" : "UNHEALTHY");
+    json_t *gaps = gaps_find(facts, backups);
+    if (healthy)
+        gaps_print(gaps);
+    else
+        printf("UNHEALTHY\n");
+    json_decref(gaps);
 }
 
 /* Whether some partition lacks a leader, although every partition has all its replicas. */

@@ -1,11 +1,11 @@
 /* admin/config/defaults.c -- see defaults.h. */
 #include "admin/config/defaults.h"
 
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "admin/cli/machine.h"
+#include "admin/cli/memory_file.h"
 #include "admin/config/local.h"
 #include "chatd/db/cluster.h"
 #include "log/base/bytes.h"
@@ -59,11 +59,6 @@ static void source_open(struct source *source, struct task *task, const char *pr
     }
 }
 
-static void close_copy(void *fd)
-{
-    if (*(int *)fd >= 0) close(*(int *)fd);
-}
-
 /* A daemon that owns its settings could have root send any file to a server. So in that case, the
  * command gets a copy that was read with the daemon's permissions. */
 static const char *source_file(const struct source *source, const char *path)
@@ -71,11 +66,8 @@ static const char *source_file(const struct source *source, const char *path)
     struct task *task = source->local.task;
     struct slice content;
     if (source->trusted || path[0] == '\0') return path;
-    int *fd = task_alloc_with(task, sizeof(*fd), close_copy);
-    *fd = memfd_create("secret", MFD_CLOEXEC);
-    bool copied = *fd >= 0 && local_read(&source->local, path, SECRET_BYTES_MAX, &content) &&
-                  write(*fd, content.data, content.len) == (ssize_t)content.len;
-    return copied ? task_format(task, "/proc/self/fd/%d", *fd).data : "";
+    return local_read(&source->local, path, SECRET_BYTES_MAX, &content) ? memory_file(task, content)
+                                                                        : "";
 }
 
 static bool has_login(const struct cold_options *options)

@@ -1,4 +1,8 @@
 /* admin/config/set.c -- parley config set and parley config unset. */
+#include <stdlib.h>
+#include <strings.h>
+
+#include "admin/cli/machine.h"
 #include "admin/config/stored.h"
 #include "chatd/db/cluster.h"
 #include "log/base/bytes.h"
@@ -11,7 +15,8 @@ struct set_options {
 static const struct command_option OPTIONS[] = {
     {"unset", "NAME,...", "Remove these settings in the same change",
      OPTION_NONEMPTY(set_options, unset)},
-    {"force", NULL, "Stop using a bucket or OpenSearch index that may still hold data",
+    {"force", NULL,
+     "Stop using a bucket or OpenSearch index that may still hold data, or the server's own origin",
      OPTION_FLAG(set_options, force)},
     {0},
 };
@@ -120,6 +125,22 @@ static bool abandons_data(const struct stored *stored, const struct shared_setti
     return true;
 }
 
+/* Whether the change drops the name that parley-server has set up. */
+static bool locks_users_out(const struct stored *stored, const struct shared_setting *row,
+                            const json_t *values)
+{
+    char origin[CLI_PATH_BYTES];
+    if (strcmp(row->name, "origin") != 0 || json_is_null(values) || !machine_origin(origin))
+        return false;
+    char *all = mem_string(slice_str(stored_join(stored->task, values))), *rest;
+    bool found = false;
+    for (char *one = strtok_r(all, ", \t", &rest); one != NULL; one = strtok_r(NULL, ", \t", &rest))
+        found |= strncasecmp(one, origin, strlen(origin)) == 0 &&
+                 strchr("/:", one[strlen(origin)]) != NULL;
+    free(all);
+    return !found;
+}
+
 static int edit(struct stored *stored, void *changes)
 {
     const struct set_options *options = stored->cli->options;
@@ -131,6 +152,11 @@ static int edit(struct stored *stored, void *changes)
                 "nothing was changed: Parley could no longer read or erase the data under the "
                 "current `%s`; move or delete that data first, and then add --force",
                 row->name);
+        if (values != NULL && !options->force && locks_users_out(stored, row, values))
+            return cli_fail(EXIT_USAGE,
+                            "nothing was changed: without this server's own name in `origin`, no "
+                            "browser could log in. "
+                            "List all origins, or change the name with `parley-server setup HOST`");
     }
     for (const struct shared_setting *row = SHARED_SETTINGS; row->name != NULL; row++) {
         json_t *values = json_object_get(changes, stored_name(stored->task, row));

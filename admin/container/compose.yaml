@@ -111,7 +111,7 @@ services:
     secrets: [ca.pem, operator.pem]
     volumes: ["admin:/var/lib/parley", "./secrets/keys:/run/keys"]
 
-  # Backs up continuously. Copy its volume to another machine, or replace the folder with s3://BUCKET/NAME.
+  # Backs up continuously. Copy ./backups to another machine, or replace the folder with s3://BUCKET/NAME.
   backup:
     <<: *common
     command: [backup-continuous, /var/backups/parley, --key, /run/secrets/backup.key]
@@ -119,10 +119,11 @@ services:
       <<: *operator-environment
       PARLEY_CONFIG: /tmp/parley.ini
     secrets: [ca.pem, operator.pem, backup.key]
+    # Unlike a volume, ./backups survives `docker compose down --volumes`.
     # Temporary files can be too large for /tmp, which is in memory.
-    volumes: ["backups:/var/backups/parley", "backup-tmp:/var/tmp"]
+    volumes: ["./backups:/var/backups/parley", "backup-tmp:/var/tmp"]
 
-  # Builds the image and fills the folder `secrets`. `docker compose up` does not start it.
+  # Builds the image, fills the folder `secrets`, and creates `backups`. `docker compose up` does not start it.
   secrets:
     image: parley:local
     build:
@@ -132,7 +133,7 @@ services:
     user: "0:0"
     network_mode: none
     command: [secrets, /secrets]
-    volumes: ["./secrets:/secrets"]
+    volumes: ["./secrets:/secrets", "./backups:/var/backups/parley"]
 
 secrets:
   ca.pem: { file: secrets/ca.pem }
@@ -150,5 +151,4 @@ volumes:
   chatd-1:
   chatd-2:
   admin:
-  backups:
   backup-tmp:

@@ -39,7 +39,8 @@ static const struct command_option OPTIONS[] = {
      OPTION_NUMBER(dev_options, partitions, 1, PARTITIONS_MAX, "partitions", 0)},
     {"detach", NULL, "Leave the cluster running in the background",
      OPTION_FLAG(dev_options, detach)},
-    {"stop", NULL, "Stop the cluster in DIR", OPTION_FLAG(dev_options, stop)},
+    {"stop", NULL, "Stop the cluster in DIR; a restore drill is also deleted",
+     OPTION_FLAG(dev_options, stop)},
     {"fresh", NULL, "Delete the data first, but keep the settings files",
      OPTION_FLAG(dev_options, fresh)},
     {"demo", NULL, "Fill a new cluster with a fictional company, marked as sample data",
@@ -127,16 +128,16 @@ int dev_start(struct dev *dev)
     rv = dev_start_nodes(dev);
     if (rv == 0 && dev->options->demo) rv = demo_fill(dev->cli, dev->bin, dev->is_new, &filled);
     cli_disconnect(dev->cli);
-    if (rv == 0) rv = dev_start_fronts(dev);
+    if (rv == 0 && !dev->nodes_only) rv = dev_start_fronts(dev);
     if (rv == 0 && filled) rv = demo_send_unread(dev);
     if (rv != 0) dev_stop_all(dev);
     return rv;
 }
 
-/* Check that --restore can succeed, and choose the number of partitions. */
-static int check_backup(struct dev *dev)
+/* Check that --restore can succeed, and choose the number of partitions and the encryption. */
+static int check_backup(struct dev *dev, struct dev_options *options)
 {
-    const struct dev_options *options = dev->options;
+    bool was_encrypted = false;
     struct cli_cluster old;
     struct backup backup = {0};
     bool exists = cli_cluster_read(dev->dir, &old) == 0;
@@ -151,7 +152,8 @@ static int check_backup(struct dev *dev)
                         "use another --dir",
                         dev->dir);
     int rv = backup_verify(dev->cli, &options->backup, options->restore, options->until_ms,
-                           options->salvage, &backup);
+                           options->salvage, &backup, &was_encrypted);
+    options->encrypt_at_rest |= was_encrypted;
     if (rv == 0 && backup.level > LEVEL_MAX)
         rv = cli_fail(EXIT_FAILED, "%s needs a newer version of Parley", options->restore);
     dev->partitions_count = options->partitions != 0 ? options->partitions : backup.parts_count;
@@ -181,7 +183,7 @@ static int run(struct cli *cli)
     if (rv != 0) return rv;
     if (options->stop) {
         printf("%s: %s\n", cli->dir, dev_stop(&dev) ? "stopped" : "not running");
-        return EXIT_FINE;
+        return drill_is_folder(cli->dir) ? dev_folder_delete(&dev) : EXIT_FINE;
     }
     if (drill_is_folder(cli->dir)) drill_enter();
     if (drill_is_active() && (options->fresh || options->restore[0] != '\0'))
@@ -190,7 +192,8 @@ static int run(struct cli *cli)
                         "use another --dir",
                         cli->dir);
     dev.partitions_count = options->partitions == 0 ? PARTITIONS_DEFAULT : options->partitions;
-    if (options->restore[0] != '\0') rv = check_backup(&dev); /* Ctrl-C still cancels this. */
+    if (options->restore[0] != '\0')
+        rv = check_backup(&dev, options); /* Ctrl-C still cancels this. */
     if (rv != 0) return rv;
     process_signals(SIG_BLOCK, NULL); /* Ctrl-C while things start is seen when they have. */
     const struct restore_options restore = {.folder = options->backup,

@@ -13,8 +13,10 @@ MUST_CHECK int dev_front_end_arguments(const char *dir,
 struct cli;
 struct restore_options;
 /* Restore the backup in `folder` (NULL: the scheduled one) as a drill at cli->dir and cli->port,
- * and leave it running. Returns 0, or an exit code after printing an error. */
-MUST_CHECK int dev_drill(struct cli *cli, const struct restore_options *restore,
-                         const char *folder);
+ * and leave it running. With `stops`, start no front-end, and delete the drill again; the exit code
+ * is then EXIT_USAGE if this machine lacks the room or the ports. Returns 0, or an exit code after
+ * printing an error. */
+MUST_CHECK int dev_drill(struct cli *cli, const struct restore_options *restore, const char *folder,
+                         bool stops);
 
 #endif /* ADMIN_DEV_DEV_H_ */

@@ -224,3 +224,16 @@ int dev_folder_reset(const struct dev *dev)
         }
     return 0;
 }
+
+int dev_folder_delete(const struct dev *dev)
+{
+    static const char *const NAMES[] = {"secret", "certs", ".gitignore", "dev.json", DRILL_MARKER};
+    char path[PATH_BYTES];
+    int rv = dev_folder_reset(dev);
+    for (size_t i = 0; rv == 0 && i < ARRAY_COUNT(NAMES); i++) {
+        snprintf(path, sizeof(path), "%s/%s", dev->dir, NAMES[i]);
+        if (!cli_remove_tree(path)) rv = cli_fail(EXIT_FAILED, "cannot remove %s", path);
+    }
+    (void)rmdir(dev->dir);
+    return rv;
+}

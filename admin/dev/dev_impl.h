@@ -28,6 +28,8 @@ struct dev {
     const char *dir;
     bool is_new; /* `dir` had no cluster, or --fresh was given. */
     bool trial;  /* `dir` is a scratch folder, and the daemons only check their configuration. */
+    bool nodes_only; /* Start no front-end. */
+    int key_fd;      /* If not 0, a file in memory with the data key, which the daemons inherit. */
     uint64_t partitions_count; /* Used only if the cluster is new. */
     struct cli_cluster cluster;
     char bin[CLI_PATH_BYTES]; /* The folder that contains parley, logd and chatd. */
@@ -48,7 +50,7 @@ MUST_CHECK int dev_start(struct dev *dev);
 
 /* ---- dev_spawn.c ---- */
 
-/* Store the path of data.key in `path`, and return whether that file exists. */
+/* Store the path of the data key in `path`, and return whether that file exists. */
 bool dev_data_key_exists(const struct dev *dev, char path[PATH_BYTES]);
 /* Start node i, counting from 1. */
 MUST_CHECK int dev_spawn_logd(const struct dev *dev, uint64_t i);
@@ -77,6 +79,8 @@ bool dev_folder_has_settings(const struct dev *dev);
 MUST_CHECK int dev_check_configuration(const struct dev *dev);
 /* Delete the data and the logs. */
 MUST_CHECK int dev_folder_reset(const struct dev *dev);
+/* Delete everything but the user's own files, and the folder too unless it has any. */
+MUST_CHECK int dev_folder_delete(const struct dev *dev);
 
 /* ---- dev_start.c ---- */
 

@@ -67,7 +67,9 @@ bool dev_data_key_exists(const struct dev *dev, char path[PATH_BYTES])
 {
     struct stat status;
     snprintf(path, PATH_BYTES, "%s/data.key", dev->cli->dir);
-    return lstat(path, &status) == 0;
+    if (lstat(path, &status) == 0) return true;
+    if (dev->key_fd != 0) snprintf(path, PATH_BYTES, "/proc/self/fd/%d", dev->key_fd);
+    return dev->key_fd != 0;
 }
 
 /* Start a daemon, with its settings file if there is one. Frees `args`. */

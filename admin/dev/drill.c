@@ -1,9 +1,15 @@
 /* admin/dev/drill.c -- parley restore --drill: restores a backup into a `parley dev` cluster of one
  * node, and reports what came back. raft/program/drill.h describes the isolation. */
+#include <errno.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/random.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "admin/backup/objects/uploads.h"
+#include "admin/cli/drill_folder.h"
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/dev/dev.h"
@@ -16,6 +22,9 @@
 #include "raft/program/drill.h"
 
 #define NAME_PREFIX "[Drill] "
+
+/* A real node on the same disk must keep more than the space below which it rejects uploads. */
+enum { SPARE_BYTES = 1 << 30 };
 
 struct contents {
     struct task *task;
@@ -102,7 +111,9 @@ static int inspect(struct cli *cli, struct contents *contents)
 
 static void report(const struct dev *dev, const struct contents *contents, uint64_t took_ms)
 {
-    char *link = contents->login[0] == '\0' ? NULL : dev_login_link(dev, contents->login, 1);
+    char *link = contents->login[0] == '\0' || dev->nodes_only
+                     ? NULL
+                     : dev_login_link(dev, contents->login, 1);
     json_object_update_new(
         dev->restored,
         json_pack("{s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:s?}", "drill", true, "dir",
@@ -115,6 +126,7 @@ static void report(const struct dev *dev, const struct contents *contents, uint6
                 " file%s (%s) in %.1f s\n",
                 PLURAL(contents->users), PLURAL(contents->chats), PLURAL(contents->files),
                 SIZE_TEXT(survey_number(dev->restored, "bytes")), (double)took_ms / 1000);
+    if (dev->nodes_only) return;
     if (contents->files_in_s3 > 0)
         output_text("not tested: the content of %" PRIu64
                     " file%s in S3; downloads need s3 and s3-login in %s/chatd.ini\n",
@@ -126,11 +138,37 @@ static void report(const struct dev *dev, const struct contents *contents, uint6
         output_text("log in: no user is active; run %s/parley invite --dir %s\n", dev->bin,
                     dev->dir);
     output_text("stop:   %s/parley dev --stop --dir %s\n", dev->bin, dev->dir);
-    output_text("        then delete that folder, which holds real messages\n");
     free(link);
 }
 
 /* ---- the drill ---- */
+
+/* The restored data takes about the backup's size, and as much again while it is compacted. */
+static int check_room(const char *dir, uint64_t bytes)
+{
+    char parent[CLI_PATH_BYTES];
+    struct statvfs disk;
+    snprintf(parent, sizeof(parent), "%.*s/", (int)(strrchr(dir, '/') - dir), dir);
+    uint64_t needed = 2 * bytes + bytes / 8 + SPARE_BYTES;
+    if ((statvfs(dir, &disk) != 0 && statvfs(parent, &disk) != 0) ||
+        disk.f_bavail * disk.f_frsize >= needed)
+        return 0;
+    return cli_fail(EXIT_USAGE, "a drill in %s needs %s of free space", dir, SIZE_TEXT(needed));
+}
+
+/* Nothing can read the drill's files once its daemons have ended. */
+static int create_key_in_memory(struct dev *dev)
+{
+    uint8_t secret[DATA_KEY_BYTES];
+    char hex[2 * sizeof(secret) + 1];
+    CHECK(getrandom(secret, sizeof(secret), 0) == (ssize_t)sizeof(secret));
+    struct slice text = hex_encode(secret, sizeof(secret), hex);
+    dev->key_fd = memfd_create("data-key", 0);
+    if (dev->key_fd > 0 && fchmod(dev->key_fd, 0600) == 0 &&
+        write(dev->key_fd, text.data, text.len) == (ssize_t)text.len)
+        return 0;
+    return cli_fail(EXIT_FAILED, "cannot create the drill's key: %s", strerror(errno));
+}
 
 /* Find a wrong folder or key before an earlier drill is deleted. */
 static int check_source(struct dev *dev)
@@ -140,6 +178,7 @@ static int check_source(struct dev *dev)
     if (rv != 0) return rv;
     rv = restore_plan_backup(&job, dev->source.folder);
     if (rv == 0) rv = restore_plan_finish(&job);
+    if (rv == 0 && dev->nodes_only) rv = check_room(dev->dir, restore_backup_bytes(&job));
     dev->partitions_count = job.parts_count;
     restore_close(&job);
     return rv;
@@ -147,8 +186,7 @@ static int check_source(struct dev *dev)
 
 static void interrupted(int number)
 {
-    static const char TEXT[] =
-        "\nparley: interrupted; delete the drill's folder, which may hold real messages\n";
+    static const char TEXT[] = "\nparley: interrupted; you can delete the drill's folder\n";
     process_kill_children();
     (void)!write(STDERR_FILENO, TEXT, sizeof(TEXT) - 1);
     (void)raise(number);
@@ -165,27 +203,34 @@ static void stop_daemons_on_interrupt(void)
             sigaction(SIGNALS[i], &action, NULL);
 }
 
-int dev_drill(struct cli *cli, const struct restore_options *restore, const char *folder)
+int dev_drill(struct cli *cli, const struct restore_options *restore, const char *folder,
+              bool stops)
 {
     const struct dev_options options = {
         .nodes = 1, .fronts = 1, .fresh = true, .host = "", .web = "", .origin = ""};
-    struct dev dev = {
-        .cli = cli, .options = &options, .dir = cli->dir, .source = {restore, folder}};
+    struct dev dev = {.cli = cli,
+                      .options = &options,
+                      .dir = cli->dir,
+                      .nodes_only = stops,
+                      .source = {restore, folder}};
     struct contents contents = {0};
     drill_enter();
     int rv = dev_find_programs(&dev);
     if (rv == 0) rv = check_source(&dev);
+    if (rv == 0) rv = create_key_in_memory(&dev);
+    if (rv != 0) return rv;
     stop_daemons_on_interrupt();
+    if (stops) process_end_children_at_exit();
     uint64_t start_ns = uv_hrtime();
-    if (rv == 0) rv = dev_start(&dev);
+    rv = dev_start(&dev);
     uint64_t took_ms = (uv_hrtime() - start_ns) / 1000000;
     if (rv == 0) {
         rv = inspect(cli, &contents);
-        if (rv == 0)
-            report(&dev, &contents, took_ms);
-        else
-            dev_stop_all(&dev);
+        if (rv == 0) report(&dev, &contents, took_ms);
+        if (rv != 0 || stops) dev_stop_all(&dev);
     }
+    if (stops && drill_is_folder(dev.dir) && !dev_any_running(&dev) && dev_folder_delete(&dev) != 0)
+        rv = EXIT_FAILED;
     json_decref(dev.restored);
     return rv;
 }

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -108,6 +109,13 @@ void process_stop(const char *dir, const char *name, uint64_t count)
 static _Atomic pid_t recent[NODES_MAX + CLI_FRONTS_MAX]; /* A ring of the latest children. */
 static size_t spawned_count;
 
+static bool ends_children;
+
+void process_end_children_at_exit(void)
+{
+    ends_children = true;
+}
+
 void process_kill_children(void)
 {
     for (size_t i = 0; i < ARRAY_COUNT(recent); i++) {
@@ -125,6 +133,7 @@ static void spawn_child(int log, int report, char *const argv[])
     int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
     process_signals(SIG_UNBLOCK, NULL);
     (void)setsid();
+    if (ends_children) (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (null >= 0 && dup2(null, 0) >= 0 && dup2(log, 1) >= 0 && dup2(log, 2) >= 0)
         execv(argv[0], argv);
     int number = errno;

@@ -34,6 +34,8 @@ pid_t process_running(const char *dir, const char *name, uint64_t number);
 int process_spawn(const char *dir, const char *name, uint64_t number, char *const argv[]);
 /* Kill the daemons that this process has just started. A signal handler may call this. */
 void process_kill_children(void);
+/* Have the kernel kill the daemons that are started from now on, however this process ends. */
+void process_end_children_at_exit(void);
 /* Wait for a child process to exit. Returns true if its exit code was 0. */
 bool process_succeeds(const char *dir, const char *name, uint64_t number);
 /* process_stop stops processes 1 to `count`. process_wait_exit only waits for them to exit, and

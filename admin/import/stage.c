@@ -10,6 +10,7 @@
 #include "chatd/accounts/text.h"
 #include "chatd/db/group_state.h"
 #include "chatd/proto/out.h"
+#include "chatd/search/wipe.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
@@ -102,7 +103,9 @@ static const char TABLES[] =
 void stage_open(struct stage *stage)
 {
     *stage = (struct stage){0};
-    stage->err = sql_err(sqlite3_open("", &stage->db));
+    /* That VFS encrypts a temporary file with a random key. */
+    stage->err = sql_err(sqlite3_open_v2("", &stage->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE,
+                                         wipe_vfs(true)));
     if (stage->err == 0) stage->err = sql_run(stage->db, TABLES);
 }
 

@@ -3,9 +3,9 @@
  * broken archive changes nothing, that messages may come in any order, and that memory use does not
  * grow with the number of messages.
  *
- * Owns: its prepared statements and the database, whose unnamed file disappears with the process.
- * Borrows: every argument until return. Thread: not thread-safe.
- * Errors: the first error is stored in stage->err, and later queries return no rows. */
+ * Owns: its prepared statements and the database, whose unnamed file is encrypted, and disappears
+ * with the process. Borrows: every argument until return. Thread: not thread-safe. Errors: the
+ * first error is stored in stage->err, and later queries return no rows. */
 #ifndef ADMIN_IMPORT_STAGE_H_
 #define ADMIN_IMPORT_STAGE_H_
 

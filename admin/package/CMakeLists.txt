@@ -42,9 +42,6 @@ install(TARGETS parley RUNTIME COMPONENT parley)
 manual_page(parley 1 "manage a Parley cluster" parley)
 install(FILES completion DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
   RENAME parley COMPONENT parley)
-foreach(unit parley-backup parley-backup-revocations parley-backup-verify)
-  install(FILES ${unit}.service ${unit}.timer DESTINATION ${UNITS} COMPONENT parley)
-endforeach()
 install(FILES parley-backup-continuous.service DESTINATION ${UNITS} COMPONENT parley)
 install(FILES alerts.yml dashboard.json prometheus.yml
   DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/watch COMPONENT parley)
@@ -53,7 +50,6 @@ install(PROGRAMS server/parley-server TYPE BIN COMPONENT server)
 install(DIRECTORY server/parley_server DESTINATION share/parley COMPONENT server PATTERN __pycache__ EXCLUDE)
 install(FILES server/parley-renew.service server/parley-renew.timer server/parley-agent.service
   server/parley-address.service DESTINATION ${UNITS} COMPONENT server)
-install(FILES server/prune.conf DESTINATION ${UNITS}/parley-backup-verify.service.d COMPONENT server)
 set(page ${CMAKE_CURRENT_BINARY_DIR}/parley-server.8)
 configure_file(server/parley-server.8 ${page} COPYONLY)
 execute_process(COMMAND gzip -9nfk ${page} COMMAND_ERROR_IS_FATAL ANY)

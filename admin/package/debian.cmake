@@ -58,10 +58,10 @@ debian_package(chatd parley-chatd
   PURGE "rm -rf /var/cache/parley/search")
 debian_package(parley parley
   SUMMARY "manage a Parley cluster"
-  DETAILS "This package contains the parley command, the backup services and the manual."
+  DETAILS "This package contains the parley command, the backup service and the manual."
   DEPENDS ca-certificates
   DAEMON parley-backup-continuous
-  PATTERNS "'parley-backup*.timer' 'parley-backup*.service'"
+  PATTERNS parley-backup-continuous.service
   PURGE "rm -f /var/lib/systemd/timers/stamp-parley-backup*.timer")
 set(least "(>= ${PROJECT_VERSION})")
 set(tools "certbot, curl, iproute2, keepalived, openssl, python3, systemd")

@@ -4,6 +4,7 @@ target_sources(parley PRIVATE
   encryption.c
   feeds.c
   layout.c
+  old_cluster.c
   recover.c
   reinstate.c
   repartition.c

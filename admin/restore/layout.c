@@ -168,10 +168,10 @@ int restore_layout_plan(struct restore_job *job, struct form_data *out)
     bool may_inherit =
         identity_is_restored(job->backup.cluster) && job->backup.level >= LEVEL_SUPERSEDE;
     int rv = !single || may_inherit ? old_map_read(job, old) : 0;
-    if (!drill_is_active()) out->supersedes = supersedes_of(old);
-    /* A plain restore may be a test, so it does not supersede its source. */
-    if (job->nodes_count > 0 || job->options.supersede)
+    if (!drill_is_active()) {
+        out->supersedes = supersedes_of(old);
         supersedes_add(&out->supersedes, job->backup.cluster);
+    }
     if (single) memset(old, 0, sizeof(*old));
     if (rv == 0) rv = replicas_choose(job, old, &out->shape.replicas);
     if (rv == 0) rv = regions_inherit(job->cli, old, &out->regions);

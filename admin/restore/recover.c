@@ -14,7 +14,6 @@
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cli/key_option.h"
-#include "admin/cli/survey.h"
 #include "admin/restore/restore.h"
 #include "raft/program/drill.h"
 
@@ -37,7 +36,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_NONEMPTY(recover_options, restore.revocations)},
     {"objects", "DIR",
      "Put missing cold history and uploads back into the S3 buckets that logd.ini and chatd.ini in "
-     "DIR name",
+     "DIR name (default: /etc/parley)",
      OPTION_NONEMPTY(recover_options, restore.objects)},
     RESTORE_REPLICAS_OPTION(recover_options, restore.replicas),
     {"salvage", NULL,
@@ -213,37 +212,6 @@ static int coverage_check(const struct restore_job *job)
         nodes);
 }
 
-static bool is_new_node(const struct cli *cli, const struct env_address *address)
-{
-    for (unsigned i = 0; i < cli->nodes_count; i++)
-        if (strcmp(ADDRESS_TEXT(&cli->nodes[i]), ADDRESS_TEXT(address)) == 0) return true;
-    return false;
-}
-
-/* The old nodes stop when they find the new cluster at one of their addresses. A trial at other
- * addresses does not affect them. */
-static int check_majority_is_lost(const struct cli *cli, const struct identity *map)
-{
-    struct cli old = {.tls = cli->tls, .pinned = map->cluster};
-    struct survey survey;
-    for (unsigned i = 0; i < map->nodes_count; i++)
-        if (!is_new_node(cli, &map->nodes[i].client))
-            old.nodes[old.nodes_count++] = map->nodes[i].client;
-    if (old.nodes_count == 0 || old.nodes_count == map->nodes_count) return 0;
-    int rv = survey_ask(&old, &survey);
-    if (rv != 0) return rv;
-    unsigned running = 0;
-    for (unsigned i = 0; i < old.nodes_count; i++)
-        running += survey.nodes[i].tree != NULL && survey.nodes[i].cluster == map->cluster;
-    survey_free(&survey);
-    if (2 * running <= map->nodes_count) return 0;
-    return cli_fail(EXIT_FAILED,
-                    "nothing was done: %u of the old cluster's %u nodes are running, and may have "
-                    "newer data. Use `parley cluster replace` for the lost nodes, or stop the "
-                    "running ones and list their data directories too",
-                    running, map->nodes_count);
-}
-
 /* Without --backup, use the folder of --revocations or this machine's repository, if its newest
  * backup is of the survivors' cluster. It may have acknowledged writes that they lack. */
 static int plan_default_backup(struct restore_job *job)
@@ -285,9 +253,9 @@ static int plan(struct restore_job *job, const char *backup, const struct data_k
     job->nodes = mem_zero(count * sizeof(job->nodes[0]));
     for (unsigned i = 0; i < count && rv == 0; i++)
         rv = node_open(job, cli->words[i], keys);
-    if (rv == 0) rv = check_majority_is_lost(cli, &job->nodes[0].identity);
     if (rv == 0)
         rv = backup[0] != '\0' ? restore_plan_backup(job, backup) : plan_default_backup(job);
+    if (rv == 0) rv = restore_require_majority_lost(job, &job->nodes[0].identity);
     for (unsigned i = 0; i < job->nodes_count && rv == 0; i++)
         rv = node_check_cluster(job, &job->nodes[i]);
     for (unsigned i = 0; i < job->backup.parts_count && rv == 0; i++)
@@ -307,6 +275,7 @@ static int run(struct cli *cli)
     rv = plan(&job, options->backup, &keys);
     if (rv == 0 && options->restore.objects[0] != '\0' && job.folder.env == NULL)
         rv = cli_fail(EXIT_USAGE, "--objects requires --backup, which has the objects' copies");
+    job.was_encrypted |= keys.current != KEY_ID_PLAIN;
     if (rv == 0) rv = restore_run(&job);
     if (rv == 0) output_json(restore_report(&job));
     restore_close(&job);

@@ -15,11 +15,13 @@
 
 #include <stdlib.h>
 
+#include "admin/backup/at_rest.h"
 #include "admin/backup/chain.h"
 #include "admin/backup/continuous/stage.h"
 #include "admin/backup/fork.h"
 #include "admin/backup/lineage.h"
-#include "admin/backup/repository/head.h"
+#include "admin/backup/repository/ownership.h"
+#include "admin/backup/repository/successor.h"
 #include "admin/backup/series.h"
 #include "admin/check/checker.h"
 #include "admin/cli/audit.h"
@@ -49,7 +51,7 @@ static int cluster_fail(int err)
 {
     if (err == ERR_COLD)
         return cli_fail(
-            EXIT_FAILED,
+            drill_is_active() ? EXIT_USAGE : EXIT_FAILED, /* A drill may lack the settings. */
             "the restore did not finish, because it must delete messages from cold "
             "history and the nodes cannot read the bucket: give every node the old "
             "cluster's cold-bucket, check `parley status`, and run the same command again");
@@ -233,6 +235,7 @@ static int restore_finish(struct restore_job *job)
     if (err != 0) return cluster_fail(err);
     rv = refill_uploads(&job->refill);
     if (rv != 0) return rv;
+    if (job->silent_cluster != 0) ownership_inherit(&job->folder, job->silent_cluster);
     put_u64(cluster, client_cluster(link->client));
     return marker_write(link, RESTORE_DONE, (struct slice){cluster, sizeof(cluster)});
 }
@@ -305,15 +308,6 @@ static int add_tail(struct restore_job *job, const struct backup *listed)
     return 0;
 }
 
-int restore_require_silence(const struct restore_job *job, const struct backup_folder *folder)
-{
-    if (job->options.dry_run || drill_is_active()) return 0;
-    return head_require_silence(
-        folder,
-        "If some of its machines cannot reach the others, wait for the network. To test the "
-        "backup, use `parley restore --drill`. To replace that cluster, stop it first");
-}
-
 int restore_plan_backup(struct restore_job *job, const char *folder)
 {
     const struct restore_options *options = &job->options;
@@ -324,6 +318,7 @@ int restore_plan_backup(struct restore_job *job, const char *folder)
     if (rv == 0 && backup->number == 0) rv = backup_guess(job);
     if (rv == 0 && backup->number != 0)
         rv = tail_choose_backup(&job->folder, options->until_ms, backup);
+    if (rv == 0) rv = at_rest_read(&job->folder, &job->was_encrypted);
     if (rv == 0) rv = restore_require_silence(job, &job->folder);
     if (rv != 0) return rv;
     struct backup listed = *backup; /* A salvage changes the chains. */
@@ -375,13 +370,16 @@ static bool is_successor_folder(const struct restore_job *job, const struct back
     return found;
 }
 
-static int open_revocations(struct restore_job *job, struct backup_folder *out)
+/* Open the folder that has the latest revocations, if that is not the backup's own. */
+static int open_revocations(struct restore_job *job, struct backup_folder *out, bool *separate)
 {
     struct folder_options options = job->options.folder;
     const char *key = job->options.revocations_key;
     if (key != NULL && key[0] != '\0') options.key = key;
-    int rv = series_find(&options, &job->link, job->options.revocations, 0, out);
-    return rv != 0 ? rv : series_enter_revocations(out);
+    *separate = job->options.revocations[0] != '\0';
+    int rv = *separate ? series_find(&options, &job->link, job->options.revocations, 0, out)
+                       : successor_find(&job->folder, out, separate);
+    return rv != 0 || !*separate ? rv : series_enter_revocations(out);
 }
 
 static int collect_revocations(struct restore_job *job)
@@ -391,8 +389,8 @@ static int collect_revocations(struct restore_job *job)
     struct backup_folder other;
     if (strcmp(options->revocations, "none") == 0) return 0;
     if (options->revocations[0] == '\0' && own->env == NULL) return 0;
-    bool separate = options->revocations[0] != '\0';
-    int rv = separate ? open_revocations(job, &other) : 0;
+    bool separate;
+    int rv = open_revocations(job, &other, &separate);
     if (rv == 0 && separate && !is_same_series(own, &other))
         rv = restore_require_silence(job, &other);
     bool successor = rv == 0 && separate && is_successor_folder(job, &other);
@@ -433,6 +431,24 @@ static int parts_choose(struct restore_job *job)
     return repartition_check(old_count, new_count);
 }
 
+static int check_encryption(struct restore_job *job)
+{
+    struct survey survey;
+    if (!job->was_encrypted) return 0;
+    int rv = survey_ask(job->cli, &survey);
+    if (rv != 0) return rv;
+    for (unsigned i = 0; i < job->cli->nodes_count && rv == 0; i++) {
+        const json_t *keys = json_object_get(survey.nodes[i].tree, "data_keys");
+        if (json_is_null(json_object_get(keys, "current")))
+            rv = cli_fail(EXIT_FAILED,
+                          "nothing was done: the old cluster was encrypted at rest, but the node "
+                          "at %s is not. Set data-key in its logd.ini, and restart it",
+                          ADDRESS_TEXT(&job->cli->nodes[i]));
+    }
+    survey_free(&survey);
+    return rv;
+}
+
 static int bootstrap_cluster(struct restore_job *job)
 {
     struct form_data data = {.level = job->backup.level,
@@ -440,7 +456,8 @@ static int bootstrap_cluster(struct restore_job *job)
                              .choose = restore_choose_nodes,
                              .fill = job->options.dry_run ? NULL : restore_seed,
                              .arg = job};
-    int rv = restore_layout_plan(job, &data);
+    int rv = check_encryption(job);
+    if (rv == 0) rv = restore_layout_plan(job, &data);
     return rv == 0 ? form_filled(job->cli, &job->link, &data) : rv;
 }
 
@@ -458,7 +475,8 @@ static int prepare(struct restore_job *job)
     if (rv == 0) rv = restore_check_rollback(job, &job->folder);
     if (rv == 0) rv = collect_revocations(job);
     if (rv == 0 && !drill_is_active())
-        rv = refill_open(&job->refill, &job->folder, job->options.objects);
+        rv = refill_open(&job->refill, &job->folder, job->options.objects,
+                         job->options.salvage || job->link.client == NULL);
     if (rv != 0 || job->link.client == NULL) return rv;
     rv = unfinished_find(job, &job->resuming);
     return rv != 0 || job->resuming ? rv : bootstrap_cluster(job);

@@ -19,8 +19,9 @@ struct restore_options {
     struct folder_options folder;
     const char *revocations;     /* A folder, "none", or empty to use the backup's folder. */
     const char *revocations_key; /* The key file of that folder; may be NULL or empty. */
-    const char *objects;         /* The folder with the buckets' settings; may be NULL or empty. */
-    bool salvage, dry_run, supersede;
+    const char
+        *objects; /* The folder with the buckets' settings, or NULL or empty for this machine's. */
+    bool salvage, dry_run;
     int64_t until_ms;    /* The value of --until, or 0. Only `parley restore` has this option. */
     uint64_t partitions; /* The new partition count, or 0 to keep the old one. */
     uint64_t replicas;   /* Replicas per partition, or 0 to keep the old number. */
@@ -43,6 +44,7 @@ struct restore_job {
     } sources[PARTITIONS_MAX];
     size_t segments_count; /* How many segments of the continuous backup are used. */
     bool mixed;            /* The partitions do not all come from one backup manifest. */
+    bool was_encrypted;    /* The old cluster was encrypted at rest. */
     bool resuming;         /* The nodes hold an interrupted restore. */
     struct offline *nodes; /* The open folders of surviving nodes. Owned. */
     unsigned nodes_count;
@@ -57,6 +59,7 @@ struct restore_job {
     unsigned parts_count;      /* The number of partitions in the new cluster. */
     unsigned place;            /* The index in cli->nodes of the node that is receiving data. */
     bool too_small[NODES_MAX]; /* Whether each of cli->nodes lacks disk space for its share. */
+    uint64_t silent_cluster;   /* The cluster whose head in `folder` has stood still, or 0. */
     uint64_t sent_bytes;
     struct transfer_sender senders[NODES_MAX]; /* Indexed like cli->nodes. */
     uint64_t cluster; /* The new cluster's id, or 0 when resuming an interrupted restore. */
@@ -73,9 +76,6 @@ void restore_close(struct restore_job *job);
 /* Select a backup in `folder` according to the options, and make it the source of every
  * partition. */
 MUST_CHECK int restore_plan_backup(struct restore_job *job, const char *folder);
-/* Fail if a running cluster writes to the folder, unless this is a drill or a dry run. */
-MUST_CHECK int restore_require_silence(const struct restore_job *job,
-                                       const struct backup_folder *folder);
 /* Check the plan, and set parts_count. The next two functions do this themselves. */
 MUST_CHECK int restore_plan_finish(struct restore_job *job);
 /* Create the cluster, or resume an interrupted restore. */
@@ -83,12 +83,22 @@ MUST_CHECK int restore_run(struct restore_job *job);
 /* Read the whole backup and check any nodes, but change nothing. Requires options.dry_run. */
 MUST_CHECK int restore_dry_run(struct restore_job *job);
 
+/* ---- old_cluster.c ---- */
+
+/* Fail if a cluster still writes to the folder, or if the one that did so last still has a
+ * majority. Drills and dry runs always pass. */
+MUST_CHECK int restore_require_silence(struct restore_job *job, const struct backup_folder *folder);
+/* Fail if most nodes of `map` respond as members of its cluster. */
+MUST_CHECK int restore_require_majority_lost(const struct restore_job *job,
+                                             const struct identity *map);
+
 /* ---- result.c ---- */
 
 /* Print the result of restore_run or restore_dry_run, and return its JSON form, which the caller
  * owns. With --json, only warnings are printed. */
 json_t *restore_report(struct restore_job *job);
 json_t *restore_report_plan(const struct restore_job *job);
+uint64_t restore_backup_bytes(const struct restore_job *job); /* The size of the planned files. */
 
 /* ---- layout.c ---- */
 

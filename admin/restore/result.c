@@ -30,7 +30,7 @@ static const char *source_text(const struct restore_job *job, unsigned part, cha
     return out;
 }
 
-static uint64_t backup_bytes_of(const struct restore_job *job)
+uint64_t restore_backup_bytes(const struct restore_job *job)
 {
     uint64_t bytes = 0;
     for (unsigned i = 0; i < job->backup.parts_count; i++)
@@ -53,7 +53,7 @@ static json_t *plan_json(const struct restore_job *job)
                      "backup", (json_int_t)backup->number, "time_ms", (json_int_t)backup->time_ms,
                      "revocations_ms", (json_int_t)revoked_until_ms(job), "partitions", parts,
                      "partitions_count", job->parts_count, "bytes",
-                     json_of_uint(backup_bytes_of(job)), "dry_run", job->options.dry_run);
+                     json_of_uint(restore_backup_bytes(job)), "dry_run", job->options.dry_run);
 }
 
 static json_t *result_json(const struct restore_job *job)
@@ -116,10 +116,7 @@ static void result_print(const struct restore_job *job)
             "this is a real cluster, whose front-ends notify users and delete files in S3; to test "
             "a backup, use `parley restore --drill`\n");
     else
-        printf(
-            "next: restart the front-ends. Backups need a new folder, unless they use --monthly. "
-            "A lost node that returns stops as soon as it reaches a new node at one of the old "
-            "cluster's addresses\n");
+        printf("next: restart the front-ends, and check `parley status`\n");
 }
 
 /* Warn about problems with cold history. The warnings go to stderr, even with --json. */
@@ -164,8 +161,8 @@ json_t *restore_report_plan(const struct restore_job *job)
 {
     char time[DATE_TEXT_BYTES];
     if (job->mixed && !output_is_json()) sources_print(job);
-    output_text("would restore %s into %" PRIu64 " partition%s", SIZE_TEXT(backup_bytes_of(job)),
-                PLURAL(job->parts_count));
+    output_text("would restore %s into %" PRIu64 " partition%s",
+                SIZE_TEXT(restore_backup_bytes(job)), PLURAL(job->parts_count));
     if (job->mixed)
         output_text("; writes after these times may be missing\n");
     else

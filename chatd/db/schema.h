@@ -733,6 +733,9 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define RECORD_FRONT_END "f/"
 #define RECORD_BACKUP_FOLDER "repository/" /* A kind of record (chatd/health/records.h). */
 #define RECORD_BUCKET "x/"
+#define RECORD_TRIAL "t/" /* Something that has worked once. Its names are the next two. */
+#define TRIAL_ALERT "alert"
+#define TRIAL_SITE "site"
 #define RECORD_UPGRADE "u/" /* Its only name is the next one. */
 #define UPGRADE_WAITING "waiting"
 

@@ -19,4 +19,5 @@ target_sources(parley_chat PRIVATE
   op_health.c
   recipient_cache.c
   records.c
+  site.c
   upgrade.c)

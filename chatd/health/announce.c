@@ -9,6 +9,7 @@
 #include "chatd/bots/incoming.h"
 #include "chatd/db/rank.h"
 #include "chatd/health/recipient_cache.h"
+#include "chatd/health/records.h"
 #include "chatd/proto/json.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/pack.h"
@@ -235,6 +236,7 @@ static void email_done(void *arg, enum smtp_outcome outcome)
 {
     struct announcer *announcer = arg;
     announcer->emails_pending--;
+    announcer->has_delivered |= outcome == SMTP_ACCEPTED;
     if (outcome != SMTP_FAILED || announcer->email_rounds >= EMAIL_ROUNDS_MAX)
         finish_mailing(announcer);
 }
@@ -365,4 +367,9 @@ void announcer_update(struct task *task, struct announcer *announcer,
         if (listed && posts) post(task, announcer, facts);
     }
     write_cache(task, announcer);
+    if (announcer->has_delivered && facts->trials != NULL &&
+        json_object_get(facts->trials, TRIAL_ALERT) == NULL)
+        (void)!record_write(
+            task, RECORD_TRIAL, TRIAL_ALERT,
+            db_json(task, json_pack("{s:I}", "cluster", (json_int_t)client_cluster(task->client))));
 }

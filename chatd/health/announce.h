@@ -24,6 +24,7 @@ struct announcer {
     json_t *admins;          /* Maps user ids to email addresses, which may be empty. */
     json_t *cached;          /* The contents of the file, or NULL until it has been read. */
     unsigned emails_pending, email_rounds;
+    bool has_delivered;      /* The mail server has accepted an announcement. */
     uint64_t posted_version; /* The stream version at which `posted` was recorded, or 0. */
     uint64_t relist_ms;      /* When `admins` is due to be refreshed. */
 };

@@ -20,8 +20,8 @@ node_check check_node_down, check_node_duplicate, check_possible_loss, check_dis
 cluster_check check_restore, check_partitions, check_replication;
 
 /* service_checks.c: are the front-ends and jobs running, and is all outside data looked after? */
-cluster_check check_no_front_end, check_front_end_cut_off, check_front_end_down, check_upgrade,
-    check_front_end_old, check_front_end_key, check_job_failed, check_job_overdue,
+cluster_check check_no_front_end, check_site_down, check_front_end_cut_off, check_front_end_down,
+    check_upgrade, check_front_end_old, check_front_end_key, check_job_failed, check_job_overdue,
     check_ldap_unsynced, check_bot_suspended, check_outbox, check_files_bucket,
     check_bucket_leftover, check_search_failing, check_search_leftover;
 

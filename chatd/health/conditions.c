@@ -350,6 +350,8 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
                            .advice = "Run `parley cluster upgrade`"},
     [CONDITION_NO_FRONT_END] = {"no_front_end", "ParleyFrontEndDown", "No front-end is running",
                                 FAULT, .of_cluster = check_no_front_end},
+    [CONDITION_SITE_DOWN] = {"site_down", "ParleyUnhealthy", "Users cannot reach the site", FAULT,
+                             .of_cluster = check_site_down, .advice = "Run `parley doctor proxy`"},
     [CONDITION_FRONT_END_CUT_OFF] =
         {"front_end_cut_off", "ParleyUnreachable", "A front-end cannot use the cluster", FAULT,
          .of_cluster = check_front_end_cut_off,

@@ -123,6 +123,7 @@ void health_read_stored(struct task *task, struct health_facts *facts)
     facts->jobs = read_own(task, RECORD_JOB);
     facts->known_front_ends = read_own(task, RECORD_FRONT_END);
     facts->buckets = read_own(task, RECORD_BUCKET);
+    facts->trials = read_own(task, RECORD_TRIAL);
     facts->indexes = records_read(task, SEARCH_STREAM, SEARCH_INDEXES);
     facts->index_keys = db_sessions(task, slice_str(INDEX_STREAM));
     facts->search = db_sessions(task, slice_str(SEARCH_STREAM));

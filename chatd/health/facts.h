@@ -39,7 +39,7 @@ struct health_facts {
     unsigned lost_count;                            /* See partitions_lost. */
 
     /* Objects with the records of records.h, or NULL on error. */
-    json_t *jobs, *known_front_ends, *buckets, *indexes;
+    json_t *jobs, *known_front_ends, *buckets, *indexes, *trials;
     const json_t *index_keys; /* An array with the sessions of INDEX_STREAM, or NULL on error. */
     const json_t *front_ends; /* An array with each front-end's status, or NULL on error. */
     /* An array with the search status that front-ends publish in SEARCH_STREAM, or NULL on

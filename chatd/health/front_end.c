@@ -176,6 +176,7 @@ static json_t *session_json(const struct front_end *self)
     /* The index thread reports its index later than this first session, but before the next. */
     if (self->published == NULL && front->config->opensearch.urls_count > 0)
         json_object_set(session, "search_starting", json_true());
+    if (self->site.result != NULL) json_object_set(session, "site", self->site.result);
     if (self->bucket_fails) json_object_set(session, "bucket_fails", json_true());
     return session;
 }

@@ -10,6 +10,7 @@
 
 #include "chatd/health/facts.h"
 #include "chatd/health/records.h"
+#include "chatd/health/site.h"
 #include "chatd/worker.h"
 #include "raft/client/assignment.h"
 
@@ -17,6 +18,7 @@ struct front_end {
     struct worker *worker;
     int64_t id;                       /* The random key of the session. */
     char name[RECORD_NAME_BYTES_MAX]; /* HOST:PORT, for people. */
+    struct site_probe site;           /* The session reports its result. */
     bool bucket_fails;                /* The caller sets this, and the session reports it. */
 
     char key[RECORD_NAME_BYTES_MAX]; /* The fields from here on are private. */

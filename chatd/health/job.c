@@ -266,6 +266,7 @@ static void tick(struct env_timer *timer)
     env_timer_start(job->worker->env, timer,
                     job->worker->jobs.assignment != NULL ? PUBLISH_MS : SEARCHING_MS);
     front_end_publish(&job->self);
+    site_probe_tick(&job->self.site, job->worker);
     if (job->checking || now_ms < job->check_ms) return;
     job->check_ms = now_ms + CHECK_MS - PUBLISH_MS / 2;
     job->checking = true;
@@ -312,6 +313,7 @@ static void job_end(void *state)
     buf_free(&job->metrics);
     announcer_close(&job->announcer);
     json_decref(job->changing);
+    json_decref(job->self.site.result);
     free(job);
 }
 

@@ -12,15 +12,19 @@ enum {
 
 /* ---- front-ends ---- */
 
+static bool has_booted(const struct health_facts *facts)
+{
+    for (unsigned i = 0; i < facts->nodes_count; i++)
+        if (health_number(facts->nodes[i].status, "uptime_ms") > BOOT_MS) return true;
+    return false;
+}
+
 /* Describe the front-ends that have disappeared without a clean stop. */
 static void describe_absent(const struct health_facts *facts, struct buf *lines)
 {
     const char *key;
     const json_t *record;
-    bool booted = false;
-    for (unsigned i = 0; i < facts->nodes_count; i++)
-        booted |= health_number(facts->nodes[i].status, "uptime_ms") > BOOT_MS;
-    if (!booted || facts->front_ends == NULL) return;
+    if (!has_booted(facts) || facts->front_ends == NULL) return;
     json_object_foreach(facts->known_front_ends, key, record)
     {
         if (health_flag(record, "running") && !health_any(facts->front_ends, "key", key))
@@ -36,6 +40,24 @@ static void describe_absent(const struct health_facts *facts, struct buf *lines)
 void check_no_front_end(const struct health_facts *facts, struct buf *lines)
 {
     if (json_array_size(facts->front_ends) == 0) describe_absent(facts, lines);
+}
+
+void check_site_down(const struct health_facts *facts, struct buf *lines)
+{
+    const json_t *worked = json_object_get(json_object_get(facts->trials, TRIAL_SITE), "origin");
+    const char *error = NULL;
+    if (worked == NULL || facts->front_ends == NULL) return;
+    if (json_array_size(facts->front_ends) == 0 && has_booted(facts))
+        buf_printf(lines, "no front-end serves %s" ADVICE "Run `systemctl start chatd`\n",
+                   json_string_value(worked));
+    for (size_t i = 0; i < json_array_size(facts->front_ends); i++) {
+        const json_t *site = json_object_get(json_array_get(facts->front_ends, i), "site");
+        if (!json_equal(json_object_get(site, "origin"), worked)) continue;
+        error = json_member_text(site, "error");
+        if (error[0] == '\0') return;
+    }
+    if (error != NULL)
+        buf_printf(lines, "no front-end can reach %s: %s\n", json_string_value(worked), error);
 }
 
 void check_front_end_down(const struct health_facts *facts, struct buf *lines)

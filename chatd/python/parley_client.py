@@ -51,6 +51,7 @@ from urllib.parse import quote, urlsplit
 __all__ = ["Action", "Appended", "Closed", "Gap", "Message", "Parley", "Record", "Refused", "Streams"]
 
 ANSWER_S = 15  # A front-end answers within 10 s.
+KEEPALIVE_S = 5
 ATTEMPT_S = 10  # After this long, the server no longer lets an attempt take effect.
 CLOCK_SLACK_S = 1
 SILENT_S = 60  # It says something every 25 s.
@@ -133,6 +134,14 @@ def _is_readable(sock: socket.socket) -> bool:
     with selectors.DefaultSelector() as selector:
         selector.register(sock, selectors.EVENT_READ)
         return bool(selector.select(0))
+
+
+def _keep_alive(sock: socket.socket) -> None:
+    """A machine that has lost power closes no connection. Once another has its address, a probe gets that reset."""
+    sock.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    for name in "TCP_KEEPIDLE", "TCP_KEEPALIVE", "TCP_KEEPINTVL":  # macOS has the second in place of the first.
+        if hasattr(socket, name):
+            sock.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), KEEPALIVE_S)
 
 
 def _is_restore(refused: Refused) -> bool:
@@ -328,6 +337,7 @@ class _Link:
         kind: type[http.client.HTTPConnection] = http.client.HTTPSConnection if secure else http.client.HTTPConnection
         connection = kind(cast(str, url.hostname), url.port or kind.default_port, timeout=self._timeout())
         connection.connect()
+        _keep_alive(connection.sock)
         with self._sockets_lock:
             self._sockets.add(connection.sock)
         self._check_open()

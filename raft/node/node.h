@@ -145,7 +145,7 @@ struct node_view {
 };
 void node_view(struct node *node, struct node_view *out);
 /* Explain why a superseded node has stopped, and what to do. The text continues "node 2 ". */
-enum { NODE_FENCE_TEXT_BYTES = 256 };
+enum { NODE_FENCE_TEXT_BYTES = 320 };
 void node_fence_describe(const struct node *node, char *out, size_t out_bytes);
 /* The node must be a member of a cluster. This looks at every partition, unlike node_view. */
 struct cold_status node_cold_status(const struct node *node);

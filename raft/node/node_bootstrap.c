@@ -50,6 +50,7 @@ int form_asked(void *arg, struct slice map, struct buf *text)
     struct node *node = arg;
     char why[512];
     struct identity identity;
+    if (fence_take_notice(node, map)) return 0;
     if (node->state == NODE_RUNNING && map_redirect(node, map)) return 0;
     int err = node->state == NODE_ALONE && fence_successor(node) == 0 ? 0 : ERR_EXISTS;
     snprintf(why, sizeof(why), "this node already belongs to cluster %016llx",

@@ -6,6 +6,8 @@
  * 3. The old node drops its links, records the news in `peers`, and closes its partitions. From
  *    then on it only reports its status, and refuses its own peers with the same news.
  *
+ * The old cluster's backup service can bring the same news from the repository (fence_take_notice).
+ *
  * A starting node waits LINK_MEET_MS for all its peers, so it normally stops before it votes. The
  * new cluster never connects to the old one: a trial recovery from a copied directory must not stop
  * production. If `peers` cannot be written, the node still stops, and is told again after a
@@ -13,7 +15,9 @@
  *
  * Invariant: nothing deletes the data of a superseded node. */
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "raft/node/node_impl.h"
 #include "raft/wire/supersedes.h"
@@ -30,7 +34,8 @@ void node_fence_describe(const struct node *node, char *out, size_t out_bytes)
     snprintf(out, out_bytes,
              "has stopped, because its cluster %016" PRIx64 " was superseded by %016" PRIx64
              ": stop logd, move its data directory aside, start logd, and run `parley cluster "
-             "replace %u` or `parley cluster add`",
+             "replace %u` or `parley cluster add`. That directory may have writes that the new "
+             "cluster lacks",
              node->identity.cluster, fence_successor(node), (unsigned)node->identity.node);
 }
 
@@ -65,6 +70,23 @@ void fence_told(void *arg, struct link_successor successor)
     int err = seen_set_fence(node->past.seen, (struct seen_fence){.successor = successor.cluster});
     if (err != 0) diag_warn(node->diag, "node", "cannot write the `peers` file: %s", err_text(err));
     log_stop(node);
+}
+
+static uint64_t cluster_in(const json_t *notice, const char *key)
+{
+    const char *hex = json_string_value(json_object_get(notice, key));
+    return hex != NULL ? strtoull(hex, NULL, 16) : 0;
+}
+
+bool fence_take_notice(struct node *node, struct slice text)
+{
+    json_t *notice = json_loadb(text.data, text.len, 0, NULL);
+    uint64_t successor = cluster_in(notice, "by");
+    bool applies = node->state == NODE_RUNNING && node->member.links != NULL && successor != 0 &&
+                   cluster_in(notice, "superseded") == node->identity.cluster;
+    json_decref(notice);
+    if (applies) fence_told(node, (struct link_successor){successor, .forwarded = true});
+    return applies;
 }
 
 int fence_open(struct node *node, char *why, size_t why_bytes)

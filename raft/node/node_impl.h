@@ -248,6 +248,9 @@ uint64_t fence_successor(const struct node *node); /* 0 unless this node is supe
 /* The links' handlers `successor_of` and `superseded`. */
 struct link_successor fence_check_caller(void *arg, const struct link_hello *hello);
 void fence_told(void *arg, struct link_successor successor);
+/* If the text of a WIRE_FORM is {"superseded": this cluster, "by": another}, stop the node unless
+ * it was reinstated, and return true. */
+bool fence_take_notice(struct node *node, struct slice text);
 /* Start a superseded node, in place of member_open. */
 MUST_CHECK int fence_open(struct node *node, char *why, size_t why_bytes);
 void fence_view(const struct node *node, struct node_view *out);

@@ -99,3 +99,8 @@ const char *device_id(const char *dir, char out[DEVICE_ID_BYTES])
     snprintf(out, DEVICE_ID_BYTES, "%.8s-%llx", boot, (unsigned long long)facts.st_dev);
     return out;
 }
+
+bool device_same_machine(const char *a, const char *b)
+{
+    return a[0] != '\0' && strncmp(a, b, strcspn(a, "-") + 1) == 0;
+}

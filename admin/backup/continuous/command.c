@@ -151,7 +151,7 @@ static bool is_writer(const struct service *service, struct slice group)
     return assignment_role(service->assignment, group, PROMPT | BUSY) == ASSIGNED_PRIMARY;
 }
 
-/* Write or stand by. Returns 0 when backup.env has changed. */
+/* Write or stand by. Returns 0 when backup.env or the nodes have changed. */
 static int serve(struct service *service, struct continuous_writer *writer)
 {
     struct cli_link *link = service->cli->link;
@@ -166,7 +166,11 @@ static int serve(struct service *service, struct continuous_writer *writer)
         task_free_since(link->task, mark);
         if (now_ms >= settings_ms) {
             settings_ms = now_ms + SETTINGS_POLL_MS;
-            if (settings_hash() != service->settings_hash) break;
+            uint8_t members[NODES_MAX];
+            /* The head lists the nodes, so a change in their number needs a new survey. */
+            if (settings_hash() != service->settings_hash ||
+                client_members(link->client, members) != writer->survey->map.nodes_count)
+                break;
         }
         schedule_poll(&service->schedule, service->cli, writer);
         if (!is_writer(service, group) || now_ms < due_ms) continue;
@@ -199,7 +203,9 @@ static int connect_and_serve(struct service *service)
         task_start(task_create(&cli->link->scheduler), watch, service);
         rv = continuous_open(cli->link, &survey, service->every_ms, writer);
         service->working_since_ms = 0;
-        if (rv != 0) note_failure(service, rv, since_ms);
+        /* After a successful init, the next attempt finds a repository. */
+        if (rv != 0 && !(writer->needs_init && schedule_init(cli)))
+            note_failure(service, rv, since_ms);
         if (rv == 0) rv = serve(service, writer);
         continuous_close(writer);
         free(writer);
@@ -251,7 +257,8 @@ const struct command COMMAND_BACKUP_CONTINUOUS = {
     .details =
         "The command uses the repository of `parley backup init`. It stores the latest changes "
         "every few seconds, and makes a backup every hour. Once a day, it verifies the newest "
-        "backup, and deletes those that have expired. Run it on every machine, as "
+        "backup, restores it in a drill, and deletes those that have expired. Run it on every "
+        "machine, as "
         "parley-backup-continuous.service does. If they share a repository, one writes, and "
         "another takes over when it fails.",
     .example = "parley backup continuous",

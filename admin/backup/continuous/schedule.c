@@ -3,10 +3,13 @@
 
 #include <sys/param.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include "admin/backup/continuous/spawn.h"
 #include "admin/backup/scheduled.h"
+#include "admin/cli/installed.h"
 #include "admin/cluster/conditions.h"
+#include "chatd/health/records.h"
 
 enum {
     VERIFY_AT_MS = (3 * 60 + 30) * 60 * 1000, /* A daily verification starts at 03:30 UTC. */
@@ -14,6 +17,10 @@ enum {
      * verified again after the next hourly backup has repaired it. */
     RETRY_DIVISOR = 24,
     DOUBLINGS_MAX = 5,
+    DRILL_PAUSE_MS = 12 * 3600 * 1000, /* More frequent verifications get no drill of their own. */
+    DRILL_PORT_MIN = 17300,            /* Above the nodes' ports of an operator's drill. */
+    DRILL_PORTS = 400,
+    INIT_POLL_MS = 100,
 };
 
 struct round {
@@ -64,7 +71,8 @@ static void start_backup(const struct round *round)
         job->runs_count = 0;
     if ((is_due || round->writer->capture.needs_backup) &&
         round->schedule->jobs[JOB_FORGET].pid == 0 && may_start(round, JOB_BACKUP, every_ms))
-        start(round, JOB_BACKUP, &(struct spawn_request){.words = {every_option(round, every_ms)}});
+        start(round, JOB_BACKUP,
+              &(struct spawn_request){.words = {"backup", every_option(round, every_ms)}});
 }
 
 /* While segments are being stored, nothing can have been revoked without a new one, and naming
@@ -74,8 +82,8 @@ static void start_revocations(const struct round *round)
     struct schedule *schedule = round->schedule;
     const struct continuous_writer *writer = round->writer;
     int64_t every_ms = scheduled_every_ms(round->task, SCHEDULED_REVOCATIONS);
-    struct spawn_request request = {.words = {"revocations", every_option(round, every_ms)},
-                                    .quiet = true};
+    struct spawn_request request = {
+        .words = {"backup", "revocations", every_option(round, every_ms)}, .quiet = true};
     uint32_t id = writer->is_writing ? writer->progress.id : 0;
     if (writer->backup_ms == 0 || schedule->jobs[JOB_REVOCATIONS].pid != 0 ||
         !has_passed(round, schedule->jobs[JOB_REVOCATIONS].started_ms, every_ms))
@@ -90,9 +98,9 @@ static void start_revocations(const struct round *round)
     if (writer->is_writing) {
         struct folder_options options = {"", "", "", "", "", "", .writes = true};
         scheduled_options(round->task, writer->capture.folder.path, &options);
-        request.words[2] = writer->capture.folder.path;
-        request.words[3] = options.key[0] != '\0' ? "--key" : NULL;
-        request.words[4] = options.key;
+        request.words[3] = writer->capture.folder.path;
+        request.words[4] = options.key[0] != '\0' ? "--key" : NULL;
+        request.words[5] = options.key;
     }
     schedule->started_id = id;
     start(round, JOB_REVOCATIONS, &request);
@@ -106,18 +114,55 @@ static void start_verification(const struct round *round)
     /* The last verification's deletion comes first, or slow jobs could put it off forever. */
     if (schedule->must_forget && schedule->jobs[JOB_FORGET].runs_count == 0) return;
     if (round->writer->backup_ms == 0 || schedule->jobs[JOB_FORGET].pid != 0 ||
-        !may_start(round, JOB_VERIFY, every_ms) ||
-        backup_verified_read(round->task, round->writer->repository, &last_ms) != 0)
+        schedule->jobs[JOB_DRILL].pid != 0 || !may_start(round, JOB_VERIFY, every_ms) ||
+        backup_check_read(round->task, round->writer->repository, BACKUP_VERIFIED, &last_ms) != 0)
         return;
     if (last_ms == 0) {
-        (void)!backup_verified_write(round->task, round->writer->repository, now_ms);
+        (void)!backup_check_write(round->task, round->writer->repository, BACKUP_VERIFIED, now_ms);
     } else if ((now_ms - VERIFY_AT_MS) / every_ms != (last_ms - VERIFY_AT_MS) / every_ms) {
         schedule->must_forget = false; /* It depends on the new result. */
-        start(
-            round, JOB_VERIFY,
-            &(struct spawn_request){.words = {"verify", "--record", every_option(round, every_ms)},
-                                    .options = scheduled_setting(round->task, "VERIFY_OPTIONS")});
+        start(round, JOB_VERIFY,
+              &(struct spawn_request){
+                  .words = {"backup", "verify", "--record", every_option(round, every_ms)},
+                  .options = scheduled_setting(round->task, "VERIFY_OPTIONS")});
     }
+}
+
+static bool has_daemons(struct task *task)
+{
+    char bin[CLI_PATH_BYTES];
+    return installed_bin(bin) && access(task_format(task, "%s/logd", bin).data, X_OK) == 0 &&
+           access(task_format(task, "%s/chatd", bin).data, X_OK) == 0;
+}
+
+/* The folder and the ports depend on the repository, so a drill replaces an interrupted one. */
+static void start_drill(const struct round *round)
+{
+    struct task *task = round->task;
+    uint64_t id = round->writer->repository;
+    int64_t last_ms;
+    if (!has_daemons(task) ||
+        !has_passed(round, round->schedule->jobs[JOB_DRILL].started_ms, DRILL_PAUSE_MS) ||
+        backup_check_read(task, id, BACKUP_RESTORED, &last_ms) != 0 ||
+        imaxabs(env_wall_ms(task->env) - last_ms) < DRILL_PAUSE_MS)
+        return;
+    start(
+        round, JOB_DRILL,
+        &(struct spawn_request){
+            .words = {"restore", "--drill", "--stop",
+                      task_format(task, "--dir=%s/parley-drill-%016" PRIx64, folder_temporary(), id)
+                          .data,
+                      task_format(task, "--port=%" PRIu64, DRILL_PORT_MIN + id % DRILL_PORTS).data},
+            .offline = true});
+}
+
+bool schedule_init(const struct cli *cli)
+{
+    int status = -1;
+    pid_t pid = spawn_backup_command(cli, &(struct spawn_request){.words = {"backup", "init"}});
+    while (pid != 0 && waitpid(pid, &status, WNOHANG) == 0)
+        cli_sleep(cli->link, INIT_POLL_MS);
+    return status == 0;
 }
 
 void schedule_start(struct schedule *schedule, const struct cli *cli,
@@ -136,11 +181,11 @@ enum job_outcome { NO_NEWS, SUCCEEDED, FAILED };
 
 static enum job_outcome collect(struct schedule_job *job)
 {
-    int status = -1;
-    if (job->pid == 0 || waitpid(job->pid, &status, WNOHANG) == 0) return NO_NEWS;
+    job->status = -1;
+    if (job->pid == 0 || waitpid(job->pid, &job->status, WNOHANG) == 0) return NO_NEWS;
     job->pid = 0;
-    if (status == 0) job->succeeded_ms = job->started_ms;
-    return status == 0 ? SUCCEEDED : FAILED;
+    if (job->status == 0) job->succeeded_ms = job->started_ms;
+    return job->status == 0 ? SUCCEEDED : FAILED;
 }
 
 static void end_verification(const struct round *round)
@@ -151,9 +196,26 @@ static void end_verification(const struct round *round)
     schedule->must_forget = !scheduled_rules(round->task, &rules) || thinning_has_rules(&rules);
     schedule->jobs[JOB_FORGET].runs_count = 0;
     /* If the cluster cannot record this, the pause between runs still applies. */
-    if (backup_verified_write(round->task, round->writer->repository,
-                              env_wall_ms(round->task->env)) == 0)
+    if (backup_check_write(round->task, round->writer->repository, BACKUP_VERIFIED,
+                           env_wall_ms(round->task->env)) == 0)
         schedule->jobs[JOB_VERIFY].runs_count = 0;
+    start_drill(round);
+}
+
+static void end_drill(const struct round *round)
+{
+    const char *name = "backup-drill";
+    int status = round->schedule->jobs[JOB_DRILL].status;
+    if (status == 0) {
+        (void)!backup_check_write(round->task, round->writer->repository, BACKUP_RESTORED,
+                                  env_wall_ms(round->task->env));
+        (void)!record_write(round->task, RECORD_JOB, name, NULL);
+    } else if (!WIFEXITED(status) || WEXITSTATUS(status) != EXIT_USAGE) {
+        (void)!conditions_record_run(
+            round->task, name,
+            &(struct job_run){JOB_EVERY_S_MAX, "Run `parley restore --drill` to see why",
+                              .failure = "the newest backup could not be restored"});
+    }
 }
 
 void schedule_poll(struct schedule *schedule, const struct cli *cli,
@@ -167,14 +229,16 @@ void schedule_poll(struct schedule *schedule, const struct cli *cli,
     if (collect(&jobs[JOB_BACKUP]) == FAILED || revocations == FAILED) continuous_recheck(writer);
     if (collect(&jobs[JOB_FORGET]) == SUCCEEDED) schedule->must_forget = false;
     if (collect(&jobs[JOB_VERIFY]) == SUCCEEDED) end_verification(&round);
-    /* `forget` would skip the folder that a backup is writing to. */
-    if (schedule->must_forget && jobs[JOB_BACKUP].pid == 0 &&
+    if (collect(&jobs[JOB_DRILL]) != NO_NEWS) end_drill(&round);
+    /* `forget` would skip the folder that a backup is writing to, and delete what a drill reads. */
+    if (schedule->must_forget && jobs[JOB_BACKUP].pid == 0 && jobs[JOB_DRILL].pid == 0 &&
         may_start(&round, JOB_FORGET, scheduled_every_ms(round.task, SCHEDULED_VERIFY)))
-        start(&round, JOB_FORGET, &(struct spawn_request){.words = {"forget", "--yes"}});
+        start(&round, JOB_FORGET, &(struct spawn_request){.words = {"backup", "forget", "--yes"}});
 }
 
 bool schedule_is_busy(const struct schedule *schedule)
 {
     const struct schedule_job *jobs = schedule->jobs;
-    return jobs[JOB_BACKUP].pid != 0 || jobs[JOB_VERIFY].pid != 0 || jobs[JOB_FORGET].pid != 0;
+    return jobs[JOB_BACKUP].pid != 0 || jobs[JOB_VERIFY].pid != 0 || jobs[JOB_DRILL].pid != 0 ||
+           jobs[JOB_FORGET].pid != 0;
 }

@@ -1,5 +1,5 @@
 /* admin/backup/continuous/schedule.h -- runs a repository's periodic jobs: backups, revocations,
- * verification, and the deletion of old backups.
+ * verification, a restore drill, and the deletion of old backups.
  *
  * Each job is a `parley` command in a child process, so it never delays a segment. It reports its
  * own result to the cluster, and ends if the service does. The cluster's records say when a job is
@@ -14,7 +14,14 @@
 
 #include "admin/backup/continuous/writer.h"
 
-enum schedule_kind { JOB_BACKUP, JOB_REVOCATIONS, JOB_VERIFY, JOB_FORGET, SCHEDULE_KINDS };
+enum schedule_kind {
+    JOB_BACKUP,
+    JOB_REVOCATIONS,
+    JOB_VERIFY,
+    JOB_DRILL,
+    JOB_FORGET,
+    SCHEDULE_KINDS
+};
 
 /* It starts as zeroes, and outlives the connection to the cluster. All fields are private. */
 struct schedule {
@@ -23,6 +30,7 @@ struct schedule {
         pid_t pid; /* 0 unless the job is running. */
         uint64_t started_ms;
         uint64_t succeeded_ms; /* When the last successful run started. */
+        int status;            /* The last result of waitpid. */
         unsigned runs_count;   /* Recent runs. Each doubles the pause before the next. */
     } jobs[SCHEDULE_KINDS];
     /* The last segment when the revocations were last started, and when they last succeeded. */
@@ -37,6 +45,8 @@ void schedule_poll(struct schedule *schedule, const struct cli *cli,
 /* Start the jobs that are due. Call this after continuous_write, even if that has failed. */
 void schedule_start(struct schedule *schedule, const struct cli *cli,
                     const struct continuous_writer *writer);
+/* Run `parley backup init` on the scheduled folder, and return whether it has succeeded. */
+MUST_CHECK bool schedule_init(const struct cli *cli);
 /* Whether a job is running that may take hours. */
 bool schedule_is_busy(const struct schedule *schedule);
 

@@ -56,10 +56,9 @@ pid_t spawn_backup_command(const struct cli *cli, const struct spawn_request *re
     struct buf *argv = task_buf(task);
     char *options = mem_string(slice_str(request->options != NULL ? request->options : "")), *rest;
     add_word(argv, "parley");
-    add_word(argv, "backup");
     for (size_t i = 0; i < ARRAY_COUNT(request->words) && request->words[i] != NULL; i++)
         add_word(argv, request->words[i]);
-    add_cluster_options(cli, argv);
+    if (!request->offline) add_cluster_options(cli, argv);
     for (char *word = strtok_r(options, " \t", &rest); word != NULL;
          word = strtok_r(NULL, " \t", &rest))
         add_word(argv, word);

@@ -1,4 +1,4 @@
-/* admin/backup/continuous/spawn.h -- runs a `parley backup` command as a child process.
+/* admin/backup/continuous/spawn.h -- runs a `parley` command as a child process.
  *
  * Thread: the main one. */
 #ifndef ADMIN_BACKUP_CONTINUOUS_SPAWN_H_
@@ -9,8 +9,9 @@
 #include "admin/cli/cli.h"
 
 struct spawn_request {
-    const char *words[8]; /* The arguments after `parley backup`, up to the first NULL. */
+    const char *words[8]; /* The arguments after `parley`, up to the first NULL. */
     const char *options;  /* More arguments, separated by spaces, or NULL. */
+    bool offline;         /* The command does not use the cluster. */
     bool quiet;           /* Discard the command's standard output. */
 };
 

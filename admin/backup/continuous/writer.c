@@ -8,7 +8,7 @@
 #include "admin/backup/continuous/history.h"
 #include "admin/backup/continuous/tail.h"
 #include "admin/backup/remote.h"
-#include "admin/backup/repository/repository.h"
+#include "admin/backup/repository/ownership.h"
 #include "admin/backup/repository/space.h"
 #include "admin/backup/scheduled.h"
 #include "admin/cluster/conditions.h"
@@ -31,10 +31,12 @@ static int check_repository(struct continuous_writer *writer)
     struct backup_folder root = writer->capture.folder, *folder = &root;
     struct repository repository;
     folder_enter(folder, NULL);
-    int rv = repository_open(folder, &repository);
+    int rv = scheduled_repository_open(folder, &repository);
+    if (rv == 0) rv = ownership_stop_if_lost(folder, &repository, writer->survey->cli->nodes_count);
     if (rv == 0) rv = repository_check(folder, &repository, REPOSITORY_ANYTHING);
-    if (rv == 0 && repository.id == 0)
-        return cli_fail(EXIT_FAILED, "%s is not a repository: run `parley backup init`",
+    writer->needs_init = rv == 0 && repository.id == 0;
+    if (writer->needs_init)
+        return cli_fail(EXIT_FAILED, "%s is not a repository yet: run `parley backup init`",
                         folder->path);
     if (rv == 0 && writer->repository != 0 && writer->repository != repository.id)
         return cli_fail(EXIT_FAILED, "another repository has replaced the one in %s", folder->path);
@@ -47,6 +49,7 @@ int continuous_open(struct cli_link *link, const struct survey *survey, uint64_t
 {
     const struct folder_options options = {"", "", "", "", "", "", .writes = true};
     struct capture *capture = &out->capture;
+    out->survey = survey;
     out->every_ms = every_ms;
     capture->objects = scheduled_setting(link->task, "OBJECTS");
     int rv = folder_find(&options, link, NULL, &capture->folder);
@@ -222,7 +225,9 @@ static int renew_head(struct continuous_writer *writer)
         strcmp(writer->head.subfolder, folder->path + folder->root_len) == 0)
         return 0;
     int rv = check_repository(writer);
-    if (rv == 0) rv = head_store(folder, HEAD_ROUNDS * writer->every_ms, &writer->head);
+    if (rv == 0)
+        rv =
+            head_store(folder, HEAD_ROUNDS * writer->every_ms, &writer->survey->map, &writer->head);
     if (rv == 0) postpone_renewal(writer);
     return rv;
 }

@@ -21,6 +21,8 @@ struct continuous_writer {
     bool is_informed, is_writing;
     int64_t backup_ms; /* The time of the cluster's last backup in the repository, or 0. */
     struct backup_progress progress;
+    const struct survey *survey; /* As given to continuous_open. */
+    bool needs_init; /* After continuous_open has failed: the folder is not a repository yet. */
     struct capture capture; /* The fields after this one are private. */
     int64_t written_ms;     /* The wall clock at the last continuous_write. */
     struct segment_list obsolete;
@@ -31,7 +33,8 @@ struct continuous_writer {
 };
 
 /* Open the scheduled repository, for a call of continuous_write every `every_ms`. *out is large,
- * and must be zeroed. It uses the memory of link->task. Call continuous_close even after a failure.
+ * and must be zeroed. It borrows `survey`, and uses the memory of link->task. Call continuous_close
+ * even after a failure.
  */
 MUST_CHECK int continuous_open(struct cli_link *link, const struct survey *survey,
                                uint64_t every_ms, struct continuous_writer *out);

@@ -25,8 +25,8 @@ static int walk_result(int rv)
         err_text(rv));
 }
 
-/* Whether to skip this kind of object. During a restore, an unconfigured bucket is not an error,
- * because operators deliberately test restores without the real buckets. */
+/* Whether to skip this kind of object. During a restore, refill_open has decided whether an
+ * unconfigured bucket is an error. */
 static bool skips(const struct refill *refill, enum object_kind kind)
 {
     return !refill->active || (refill->restoring && !refill->buckets.has[kind]);
@@ -193,7 +193,7 @@ int refill_uploads(struct refill *refill)
 
 /* ---- setup and reporting for `parley restore` ---- */
 
-static void warn_of_skipped(struct refill *refill, const char *dir, uint64_t number)
+static int check_skipped(struct refill *refill, const char *dir, uint64_t number, bool lenient)
 {
     struct inventory inventory = {0};
     uint64_t count = 0;
@@ -201,13 +201,20 @@ static void warn_of_skipped(struct refill *refill, const char *dir, uint64_t num
         for (size_t i = 0; i < inventory.count; i++)
             count += skips(refill, inventory.entries[i].id.kind);
     free(inventory.entries);
+    if (count > 0 && !lenient)
+        return cli_fail(EXIT_FAILED,
+                        "nothing was done: the backup has %" PRIu64
+                        " S3 object%s, but no settings name a bucket for them. Pass --objects with "
+                        "the folder that has logd.ini and chatd.ini, or add --salvage to restore "
+                        "without them",
+                        PLURAL(count));
     if (count > 0)
         fprintf(stderr,
                 "parley: warning: not restoring %" PRIu64
-                " S3 object%s of the backup, because %s; `parley backup restore-objects` can do "
-                "that later\n",
-                PLURAL(count),
-                refill->active ? "a bucket is missing from the settings" : "no buckets were named");
+                " S3 object%s of the backup, because no settings name a bucket for them; `parley "
+                "backup restore-objects` can do that later\n",
+                PLURAL(count));
+    return 0;
 }
 
 static void warn_of_omitted(const struct backup_folder *folder)
@@ -220,10 +227,12 @@ static void warn_of_omitted(const struct backup_folder *folder)
                 PLURAL(count));
 }
 
-int refill_open(struct refill *refill, const struct backup_folder *folder, const char *settings)
+int refill_open(struct refill *refill, const struct backup_folder *folder, const char *settings,
+                bool lenient)
 {
     uint64_t number;
-    bool wanted = settings != NULL && settings[0] != '\0';
+    bool named = settings != NULL && settings[0] != '\0';
+    bool wanted = named || machine_has("logd.ini") || machine_has("chatd.ini");
     *refill = (struct refill){.quick = true, .restoring = true};
     if (folder->env == NULL) return 0;
     int err = folder_newest_file(folder, folder->path, INVENTORY_SUFFIX, UINT64_MAX, &number);
@@ -235,12 +244,14 @@ int refill_open(struct refill *refill, const struct backup_folder *folder, const
     bool has_copies = number != 0;
     if (!has_copies && wanted) err = pool_has_copies(&refill->pool, &has_copies);
     if (err != 0) return pool_fail(&refill->pool, err);
-    if (!has_copies && wanted) output_note("parley: the backup has no copies of S3 objects\n");
+    if (!has_copies && named) output_note("parley: the backup has no copies of S3 objects\n");
     if (!has_copies) return 0;
     refill->active = wanted;
+    if (!named) settings = machine_path("", task_alloc(folder->link->task, CLI_PATH_BYTES));
     int rv = wanted ? buckets_open(&refill->buckets, folder->link, settings) : 0;
-    if (rv == 0 && number != 0) warn_of_skipped(refill, folder->path, number);
-    return rv;
+    refill->active &=
+        named || refill->buckets.has[OBJECT_COLD] || refill->buckets.has[OBJECT_UPLOAD];
+    return rv != 0 || number == 0 ? rv : check_skipped(refill, folder->path, number, lenient);
 }
 
 void refill_close(struct refill *refill)

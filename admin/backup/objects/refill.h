@@ -23,10 +23,11 @@ struct refill {
 };
 
 /* Prepare to restore objects from `folder`. If there is no backup, folder->env is NULL. `settings`
- * is the directory with logd.ini and chatd.ini, and may be empty or NULL. Both arguments are
- * borrowed. Always call refill_close afterward. */
+ * is the directory with logd.ini and chatd.ini, or else empty or NULL for this machine's. Both
+ * are borrowed. Unless `lenient` is set, it is an error if the backup has objects without a bucket.
+ * Always call refill_close afterward. */
 MUST_CHECK int refill_open(struct refill *refill, const struct backup_folder *folder,
-                           const char *settings);
+                           const char *settings, bool lenient);
 void refill_close(struct refill *refill);
 
 /* Restore the lost objects of cold history, or of uploads. A restore calls refill_cold before it

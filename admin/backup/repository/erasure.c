@@ -111,6 +111,8 @@ int erasure_forecast(const struct backup_folder *folder, const struct thinning_r
                    date_text(due_ms, date));
     if (exception != NULL) buf_printf(text, "; however, %s", exception);
     if (versions != NULL) buf_printf(text, "; however, %s", versions);
+    if (root.remote != NULL && forgets && versions == NULL)
+        buf_str(text, ", plus any time for which the provider keeps deleted files (soft delete)");
     bool certain = monthly && forgets && exception == NULL && versions == NULL;
     json_object_set_new(result, "erased_by_ms", certain ? json_integer(due_ms) : json_null());
     json_object_set_new(result, "erasure", json_of_text(buf_bytes(text)));

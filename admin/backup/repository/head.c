@@ -11,7 +11,7 @@
 
 enum {
     VERSION = 1,
-    FILE_BYTES_MAX = 4096,
+    FILE_BYTES_MAX = 64 * 1024,
     RENEWAL_MS_MAX = 10 * 60 * 1000,
     DEFAULT_RENEWAL_MS = 30 * 1000, /* Assumed if the head is damaged. */
     POLLS = 10,
@@ -20,6 +20,8 @@ enum {
 struct head_content {
     uint64_t renewal_ms;
     struct slice subfolder;
+    uint64_t cluster;
+    struct slice nodes; /* The nodes' client addresses, separated by commas. */
 };
 
 static const char *path_of(const struct backup_folder *folder, const char *name)
@@ -52,8 +54,10 @@ static int load(const struct backup_folder *folder, const char *name, struct hea
     if (read_u32(&r) > VERSION) return ERR_VERSION;
     uint64_t renewal_ms = read_u64(&r);
     struct slice subfolder = read_slice(&r, SERIES_NAME_BYTES);
+    uint64_t cluster = read_u64(&r);
+    struct slice nodes = read_slice(&r, FILE_BYTES_MAX);
     if (!reader_done(&r) || renewal_ms > RENEWAL_MS_MAX) return ERR_CORRUPT;
-    *out = (struct head_content){renewal_ms, subfolder};
+    *out = (struct head_content){renewal_ms, subfolder, cluster, nodes};
     return 0;
 }
 
@@ -75,7 +79,15 @@ static int delete_earlier(const struct backup_folder *folder, const char *previo
                                                                                            : err;
 }
 
-int head_store(const struct backup_folder *folder, uint64_t renewal_ms,
+static struct slice addresses_of(struct task *task, const struct identity *map)
+{
+    struct buf *text = task_buf(task);
+    for (unsigned i = 0; i < map->nodes_count; i++)
+        buf_printf(text, "%s%s", i > 0 ? "," : "", ADDRESS_TEXT(&map->nodes[i].client));
+    return buf_bytes(text);
+}
+
+int head_store(const struct backup_folder *folder, uint64_t renewal_ms, const struct identity *map,
                struct repository_head *head)
 {
     const struct repository_head previous = *head;
@@ -90,6 +102,8 @@ int head_store(const struct backup_folder *folder, uint64_t renewal_ms,
     buf_u32(bytes, VERSION);
     buf_u64(bytes, renewal_ms);
     buf_slice(bytes, slice_str(next.subfolder));
+    buf_u64(bytes, map->cluster);
+    buf_slice(bytes, addresses_of(folder->link->task, map));
     remote_expect_unique(folder->remote);
     int err = env_dir_make(folder->env, dir);
     if (err == 0)
@@ -143,10 +157,23 @@ static int watch(const struct backup_folder *root, const struct head_content *he
     return err;
 }
 
-int head_require_silence(const struct backup_folder *folder, const char *advice)
+static void read_nodes(struct task *task, const struct head_content *head, struct identity *out)
+{
+    const char *why;
+    out->cluster = head->cluster;
+    for (struct slice rest = head->nodes; rest.len > 0 && out->nodes_count < NODES_MAX;) {
+        const char *address = task_copy(task, slice_split(&rest, ',')).data;
+        if (option_address(address, &out->nodes[out->nodes_count].client, &why) == 0)
+            out->nodes_count++;
+    }
+}
+
+int head_require_silence(const struct backup_folder *folder, const char *advice,
+                         struct identity *writer)
 {
     struct backup_folder root = *folder;
-    struct head_content head = {DEFAULT_RENEWAL_MS, slice_str(folder->path + folder->root_len)};
+    struct head_content head = {.renewal_ms = DEFAULT_RENEWAL_MS,
+                                .subfolder = slice_str(folder->path + folder->root_len)};
     json_t *names = db_json(folder->link->task, json_object());
     bool advanced = false;
     series_leave_month(&root);
@@ -156,9 +183,8 @@ int head_require_silence(const struct backup_folder *folder, const char *advice)
     if (err == 0) err = load(&root, newest, &head);
     if (err == 0 || folder_is_damage(&root, err)) err = watch(&root, &head, names, &advanced);
     if (err != 0) return folder_fail(&root, path_of(&root, ""), err);
-    return advanced ? cli_fail(EXIT_FAILED,
-                               "nothing was done, because a cluster is running, and has just "
-                               "written to %s. %s",
+    if (writer != NULL) read_nodes(folder->link->task, &head, writer);
+    return advanced ? cli_fail(EXIT_FAILED, HEAD_RUNNING ", and has just written to %s. %s",
                                root.path, advice)
                     : 0;
 }

@@ -9,6 +9,9 @@
 #define ADMIN_BACKUP_REPOSITORY_HEAD_H_
 
 #include "admin/backup/series.h"
+#include "raft/wire/identity.h"
+
+#define HEAD_RUNNING "nothing was done, because a cluster is running"
 
 enum { HEAD_NAME_BYTES = 40 };
 
@@ -18,14 +21,16 @@ struct repository_head {
     char subfolder[SERIES_NAME_BYTES + 1]; /* Where segments go: "/2027-01", or empty. */
 };
 
-/* Store a head that promises another head, or a segment in `folder`, every `renewal_ms`. Delete the
- * earlier heads. */
+/* Store a head that promises another head, or a segment in `folder`, every `renewal_ms`, and lists
+ * the nodes of `map`. Delete the earlier heads. */
 MUST_CHECK int head_store(const struct backup_folder *folder, uint64_t renewal_ms,
-                          struct repository_head *head);
+                          const struct identity *map, struct repository_head *head);
 /* Whether the head can be read back. This prints nothing. */
 bool head_is_stored(const struct backup_folder *folder, const struct repository_head *head);
 /* Fail if a cluster still writes to the repository that has `folder`. If there is a head, this
- * takes one and a half times its interval. The error ends with `advice`. */
-MUST_CHECK int head_require_silence(const struct backup_folder *folder, const char *advice);
+ * takes one and a half times its interval. The error ends with `advice`. If `writer` is not NULL,
+ * it must be zeroed, and gets the cluster's id and the nodes' client addresses from the head. */
+MUST_CHECK int head_require_silence(const struct backup_folder *folder, const char *advice,
+                                    struct identity *writer);
 
 #endif /* ADMIN_BACKUP_REPOSITORY_HEAD_H_ */

@@ -1,7 +1,8 @@
 /* admin/backup/repository/init.c -- parley backup init: create, change or take over a repository.
  *
- * The command writes the key, the identity, the cluster's record and backup.env, in that order, so
- * the timers switch only to a folder that works. After an interruption, run it again.
+ * The command writes the key, the identity, the cluster's record, any former repository's pointer,
+ * backup.env and the recovery file, in that order, so the service switches only to a folder that
+ * works. After an interruption, run it again.
  *
  * With --new-key, the key is first written to NEXT_KEY_FILE. It replaces KEY_FILE only once the new
  * folder works, so a failure leaves the scheduled backups running. */
@@ -11,12 +12,13 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "admin/backup/fork.h"
 #include "admin/backup/repository/bucket_rules.h"
 #include "admin/backup/repository/env_file.h"
 #include "admin/backup/repository/erasure.h"
 #include "admin/backup/repository/head.h"
+#include "admin/backup/repository/recovery_file.h"
 #include "admin/backup/repository/repository.h"
+#include "admin/backup/repository/successor.h"
 #include "admin/backup/scheduled.h"
 #include "admin/cli/machine.h"
 #include "admin/cli/survey.h"
@@ -27,7 +29,7 @@
 #define KEY_FILE "backup.key"
 #define NEXT_KEY_FILE KEY_FILE ".new"
 #define DEFAULT_RULES "--keep-hourly 48 --keep-daily 30"
-#define SPECIAL "\t\r\n\"'\\#;*?" /* systemd or the timers' shell would interpret these. */
+#define SPECIAL "\t\r\n\"'\\#;*?" /* systemd would interpret these. */
 
 struct init_options {
     struct thinning_rules rules;
@@ -49,8 +51,8 @@ static const struct command_option OPTIONS[] = {
      "empty",
      OPTION_FLAG(init_options, new_key)},
     {"take-over", NULL,
-     "Use the folder even if it belongs to another cluster, as after a restore, or is on another "
-     "disk now",
+     "Use the folder even if it belongs to another cluster that has stopped, or is on another disk "
+     "now",
      OPTION_FLAG(init_options, take_over)},
     {OPTION_GROUP(init_options, folder, FOLDER_OPTIONS)},
     {0},
@@ -138,19 +140,20 @@ static int find_last_writer(struct init *init)
     uint64_t damaged;
     if (folder->remote == NULL && access(folder->path, F_OK) != 0) return 0;
     int rv = folder_readable(folder, 0, &plain, &damaged);
-    if (rv == 0 && plain.number != 0)
+    if (rv == 0) rv = repository_last_writer(folder, &init->last_writer);
+    if (rv == 0 && plain.number != 0 && init->last_writer == 0)
         rv = cli_fail(EXIT_FAILED,
                       "%s has backups that were made without --monthly: use another folder",
                       folder->path);
     backup_free(&plain);
-    return rv != 0 ? rv : repository_last_writer(folder, &init->last_writer);
+    return rv;
 }
 
 /* If a former owner took the repository back, the next restore would lose its successor's data. */
 static int check_take_over(const struct init *init)
 {
     uint64_t owner = init->repository.cluster;
-    bool was_owned, descends;
+    bool was_owned;
     if (owner == 0 || owner == client_cluster(init->task->client)) return 0;
     int rv = repository_was_owned(&init->folder, &was_owned);
     if (rv == 0 && was_owned)
@@ -159,10 +162,7 @@ static int check_take_over(const struct init *init)
                         " has replaced this one as the owner of %s, which cannot be undone. To "
                         "continue with this cluster, give it a new repository",
                         owner, init->folder.path);
-    if (rv != 0) return rv;
-    int err = fork_has_predecessor(init->task, owner, &descends);
-    if (err != 0) return cli_fail(EXIT_FAILED, "cannot read from the cluster: %s", err_text(err));
-    return descends ? 0 : head_require_silence(&init->folder, "Use another folder");
+    return rv != 0 ? rv : head_require_silence(&init->folder, "Use another folder", NULL);
 }
 
 static int check_owner(struct init *init)
@@ -272,15 +272,20 @@ static void plan_contents(struct init *init)
 }
 
 /* This machine's rules may be only the defaults. Returns whether they changed. */
-static bool add_old_owners_rules(struct init *init)
+static bool add_stored_rules(struct init *init)
 {
     const struct repository *old = &init->repository;
     struct thinning_rules rules;
-    if (old->id == 0 || old->cluster == client_cluster(init->task->client) ||
-        !thinning_parse(old->keep, &rules) || !thinning_widen(&init->options.rules, &rules))
+    bool is_own = old->cluster == client_cluster(init->task->client);
+    if (old->id == 0 || !thinning_parse(old->keep, &rules) ||
+        (is_own && !thinning_has_rules(&rules)))
+        return false;
+    if (is_own && !thinning_has_rules(&init->options.rules))
+        init->options.rules = rules;
+    else if (!thinning_widen(&init->options.rules, &rules))
         return false;
     fprintf(stderr,
-            "parley: warning: backup.env now also keeps what the previous cluster kept (%s); to "
+            "parley: warning: backup.env now also keeps what the repository's rules keep (%s); to "
             "change that, pass --keep-* options to `parley backup init`\n",
             old->keep[0] != '\0' ? old->keep : "all backups");
     return true;
@@ -301,8 +306,7 @@ static int plan_rules(struct init *init)
         bool takes_months =
             is_new && !thinning_has_rules(rules) && months[0] != '\0' &&
             thinning_parse(task_format(init->task, "--keep-months %s", months).data, rules);
-        if (same && !(is_new && init->named) && !takes_months && !add_old_owners_rules(init))
-            return 0;
+        if (same && !(is_new && init->named) && !takes_months && !add_stored_rules(init)) return 0;
         if (!thinning_has_rules(rules))
             (void)!thinning_parse(is_new ? DEFAULT_RULES : init->repository.keep, rules);
     }
@@ -350,7 +354,9 @@ static int save_identity(struct init *init)
     new->cluster = client_cluster(init->task->client);
     new->keep = thinning_text(init->task, &init->options.rules);
     bool owned = old.cluster == new->cluster;
-    int rv = owned && strcmp(old.keep, new->keep) == 0 ? 0 : repository_save(&init->folder, new);
+    /* If the backups return to an earlier folder, a new identity cancels its pointer. */
+    bool is_current = owned && strcmp(old.keep, new->keep) == 0 && init->old_folder == NULL;
+    int rv = is_current ? 0 : repository_save(&init->folder, new);
     /* A new record would say that the repository has no backup yet. */
     if (rv != 0 || (owned && init->last_writer != 0 && repository_is_recorded(&init->folder, new)))
         return rv;
@@ -369,6 +375,8 @@ static int print_result(const struct init *init)
                                                    json_of_text(slice_str(init->folder.path)),
                                                    "key", json_of_text(slice_str(key)), "keep",
                                                    keep, "settings", settings, "objects", objects));
+    const char *recovery = machine_path(RECOVERY_FILE, task_alloc(init->task, CLI_PATH_BYTES));
+    json_object_set_new(result, "recovery_file", json_of_text(slice_str(recovery)));
     int rv = erasure_forecast(&init->folder, &init->options.rules, true, result);
     if (rv != 0) return rv;
     output_result(json_incref(result),
@@ -390,8 +398,7 @@ static int print_result(const struct init *init)
         output_text(
             "backups in %s no longer expire: delete that folder once you do not need them\n",
             init->old_folder);
-    if (key[0] != '\0')
-        output_text("copy %s to a safe place: you cannot restore without it\n", key);
+    output_text("copy %s to a safe place: a restore needs it\n", recovery);
     return 0;
 }
 
@@ -415,8 +422,10 @@ static int run(struct cli *cli)
     if (rv == 0) plan_contents(&init);
     if (rv == 0 && init.needs_new_key) rv = create_key(&init);
     if (rv == 0) rv = save_identity(&init);
+    if (rv == 0 && init.old_folder != NULL) successor_record(cli->link, init.folder.path);
     if (rv == 0 && given->new_key) rv = replace_key(&init);
     if (rv == 0) rv = backup_env_change(init.task, init.changes);
+    if (rv == 0) rv = recovery_file_write(init.task, init.folder.path, &init.options.folder);
     if (rv == 0 && init.old_folder != NULL) repository_record_unused(init.task, init.old_folder);
     if (rv == 0) rv = print_result(&init);
     folder_close(&init.folder);
@@ -429,7 +438,8 @@ const struct command COMMAND_BACKUP_INIT = {
     .summary = "Set up the repository that holds this cluster's backups",
     .details =
         "FOLDER may be s3://BUCKET/NAME. The command saves its options in /etc/parley/backup.env "
-        "for the other backup commands. The default key is /etc/parley/backup.key, "
+        "for the other backup commands, and writes the recovery file /etc/parley/" RECOVERY_FILE
+        ". The default key is /etc/parley/backup.key, "
         "which is created if necessary. A new repository's default retention is " DEFAULT_RULES
         ". Without FOLDER, only the options that you pass change.",
     .example = "parley backup init /backup --keep-daily 30 --keep-monthly 12",

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/machine.h"
@@ -246,21 +245,6 @@ int repository_recall(const struct backup_folder *folder, struct repository *rep
     if (rv == 0 && (last_writer == 0 || last_writer == cluster))
         repository->id = (uint64_t)health_number(record, "repository");
     return rv;
-}
-
-int repository_open(const struct backup_folder *folder, struct repository *out)
-{
-    struct task *task = folder->link->task;
-    struct thinning_rules rules;
-    int rv = repository_load(folder, out);
-    if (rv != 0 || out->id != 0) return rv;
-    rv = repository_recall(folder, out);
-    if (rv != 0 || out->id == 0) return rv;
-    fprintf(stderr, "parley: warning: the repository %s was emptied or damaged; filling it again\n",
-            folder->path);
-    out->cluster = client_cluster(task->client);
-    if (scheduled_rules(task, &rules)) out->keep = thinning_text(task, &rules);
-    return repository_save(folder, out);
 }
 
 static int check_contents(const struct backup_folder *folder, enum repository_expect expect,

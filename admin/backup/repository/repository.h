@@ -16,7 +16,7 @@
 struct repository {
     uint64_t generation;  /* Rises with each change. 0 if the folder is not a repository. */
     uint64_t id, cluster; /* Both are 0 if the identity is missing or damaged. */
-    const char *keep;     /* The retention rules that a new owner starts with. */
+    const char *keep;     /* The retention rules. Only `init --keep-*` can shorten them. */
 };
 
 /* Whether the folder is a repository. This needs no key, and prints nothing. */
@@ -36,8 +36,6 @@ MUST_CHECK int repository_last_writer(const struct backup_folder *folder, uint64
  * cluster's record. It stays 0 if the folder may only be unmounted, or another cluster has used it.
  */
 MUST_CHECK int repository_recall(const struct backup_folder *folder, struct repository *repository);
-/* Like repository_load for the scheduled folder, but write the identity again if it was lost. */
-MUST_CHECK int repository_open(const struct backup_folder *folder, struct repository *out);
 /* Write the next generation. In a bucket, only one of two simultaneous writers succeeds. */
 MUST_CHECK int repository_save(const struct backup_folder *folder, struct repository *repository);
 

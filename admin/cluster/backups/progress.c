@@ -45,26 +45,26 @@ int backup_progress_write(struct task *task, uint64_t repository, struct backup_
     return err;
 }
 
-static struct slice verified_key(struct task *task, uint64_t repository)
+static struct slice check_key(struct task *task, uint64_t repository, const char *check)
 {
-    return task_format(task, BACKUPS_CONTINUOUS "%016" PRIx64 "/verified", repository);
+    return task_format(task, BACKUPS_CONTINUOUS "%016" PRIx64 "/%s", repository, check);
 }
 
-int backup_verified_read(struct task *task, uint64_t repository, int64_t *time_ms)
+int backup_check_read(struct task *task, uint64_t repository, const char *check, int64_t *time_ms)
 {
     struct item_view item;
-    int err = db_get(task, slice_str(BACKUPS_STREAM), verified_key(task, repository), &item);
+    int err = db_get(task, slice_str(BACKUPS_STREAM), check_key(task, repository, check), &item);
     if (err != 0) return err;
     struct reader r = reader_of(item.value);
     *time_ms = (int64_t)read_u64(&r);
     return 0;
 }
 
-int backup_verified_write(struct task *task, uint64_t repository, int64_t time_ms)
+int backup_check_write(struct task *task, uint64_t repository, const char *check, int64_t time_ms)
 {
     struct buf *value = task_buf(task);
     buf_u64(value, (uint64_t)time_ms);
     struct db_txn *txn = db_txn(task, slice_str(BACKUPS_STREAM));
-    db_set(txn, verified_key(task, repository), buf_bytes(value));
+    db_set(txn, check_key(task, repository, check), buf_bytes(value));
     return db_commit(txn);
 }

@@ -29,8 +29,12 @@ MUST_CHECK int backup_progress_read(struct task *task, uint64_t repository,
 MUST_CHECK int backup_progress_write(struct task *task, uint64_t repository,
                                      struct backup_progress *progress);
 
-/* When the schedule last verified the repository, or 0. */
-MUST_CHECK int backup_verified_read(struct task *task, uint64_t repository, int64_t *time_ms);
-MUST_CHECK int backup_verified_write(struct task *task, uint64_t repository, int64_t time_ms);
+/* When the schedule last passed a check of the repository, or 0. These names are on disk. */
+#define BACKUP_VERIFIED "verified"
+#define BACKUP_RESTORED "restored"
+MUST_CHECK int backup_check_read(struct task *task, uint64_t repository, const char *check,
+                                 int64_t *time_ms);
+MUST_CHECK int backup_check_write(struct task *task, uint64_t repository, const char *check,
+                                  int64_t time_ms);
 
 #endif /* ADMIN_CLUSTER_BACKUPS_PROGRESS_H_ */

@@ -13,6 +13,9 @@ const CHECK_MS = 250;
 const PROBE_MS = 500; // A question without an answer for so long: is anybody there?
 const MARK_BATCH_MS = 400; // The server may hold a mark this long before it starts on it.
 const PROBE_EVERY_MS = 5000;
+// A machine that has lost power closes no connection. Once another has taken its address, anything
+// that is sent there gets the connection reset.
+const KEEPALIVE_MS = 5000;
 const SLOW_MS = 1000; // An answer to a probe takes one way there and back.
 
 /** A failed request. `code` and `t` identify the error, as listed in PROTOCOL.md. */
@@ -45,6 +48,7 @@ export class Wire {
         this.waiting = new Map(); // i -> {resolve, reject, asked}
         this.closed = false;
         this.heard = performance.now();
+        this.wrote = this.heard;
         this.probedAt = 0; // 0: that was answered, or nothing was asked.
         this.probeNext = 0; // Not before.
         this.patienceMs = ANSWER_MS;
@@ -83,6 +87,7 @@ export class Wire {
     write(object) {
         if (this.closed || this.socket.readyState !== WebSocket.OPEN) return false;
         this.socket.send(JSON.stringify(object));
+        this.wrote = performance.now();
         return true;
     }
 
@@ -149,6 +154,7 @@ export class Wire {
         const slept = sleptMs();
         if (Math.abs(slept - this.slept) > DOUBT_MS) this.doubt();
         else if (silentMs >= PROBE_MS && now >= this.probeNext) this.probe();
+        else if (now - Math.max(this.heard, this.wrote) >= KEEPALIVE_MS) this.write({});
         this.slept = slept;
         if (silentMs > this.patienceMs || now - this.heard > SILENT_MS) this.end(4009, 'silent');
     }

@@ -8,7 +8,7 @@ kit_tests(backup_objects_test continuous_test backup_schedule_test repository_he
 script_test(quickstart_restore_test process release)
 kit_tests(backup_test backup_damage_test backup_s3_test backup_strict_s3_test recover_test rollback_test
   salvage_test series_test)
-kit_tests(backup_manual_test cut_test repository_test restore_layout_test)
+kit_tests(backup_manual_test cut_test encrypted_copies_test repository_test restore_layout_test)
 kit_test(superseded_test process superseded_test NEEDS logd)
 kit_tests(adopted_bot_test expired_revocations_test narrowed_access_test second_restore_test)
 kit_test_per_class(restore process repartition_test)

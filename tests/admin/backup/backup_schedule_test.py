@@ -39,6 +39,26 @@ class Folder(Machine, MonthlyCase):
         self.restore()
         self.assertEqual(self.texts(CHAT), ["first", "second"])
 
+    def test_the_service_turns_a_folder_of_the_old_timers_into_a_repository(self):
+        Path("etc/backup.env").write_text(f"PARLEY_BACKUP_DIR={os.path.abspath('monthly')}\n")
+        cli("backup", "monthly", "--monthly").ok()
+        cli("backup", "monthly").ok()
+        self.start_writer().says("is the repository of", "all backups are kept", "continuing backup")
+        self.store("second")
+
+    def test_the_verification_is_followed_by_a_drill_whose_result_status_shows(self):
+        def restored_ms():
+            return [backup["restored_ms"] for backup in cli("status", "--json").json["backups"]]
+
+        cli("backup").ok()
+        self.assertEqual(restored_ms(), [None])
+        self.set_intervals(verify_every=2)
+        writer = self.start_writer()
+        until(lambda: all(restored_ms()))
+        self.assertIn("1 chat and 0 files", writer.out)
+        cli("status").want("the time", 0, "a restore last worked at")
+        self.assertEqual(list(Path().glob("parley-drill-*")), [])
+
     def test_nothing_is_deleted_until_a_verification_succeeds(self):
         for _ in range(2):
             cli("backup").ok()
@@ -82,12 +102,12 @@ class Folder(Machine, MonthlyCase):
         writer = self.start_writer()
         self.store("second")
         self.cluster.start(2)
-        with paused(writer.pid):
-            cli("restore", "--nodes", at(2)).ok()
+        self.cluster.init(at(2), "--partitions", 1)
         shutil.copytree("etc", "new")
         write_settings(Path("new/parley.ini"), nodes=at(2))
         new = {**os.environ, "PARLEY_CONFIG": os.path.abspath("new/parley.ini"), "PARLEY_NODES": at(2)}
-        cli("backup", "init", "--take-over", env=new).ok()
+        with paused(writer.pid):
+            cli("backup", "init", "--take-over", env=new).ok()
         self.alice.send(CHAT, "third")
         until(lambda: writer.out.count("belongs to another cluster") > 1)
         before = segments()

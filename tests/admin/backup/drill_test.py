@@ -12,7 +12,7 @@ from typing import Any
 from unittest import mock
 
 from kit import (BUILD, PORT, ClusterCase, OneNodeCase, Result, StrictS3, User, at, cli, listening, main, request,
-                 until, watch, write_settings, zipped)
+                 run, until, watch, write_settings, zipped)
 
 CHAT = "d/alice/alice"
 DRILL = ["--dir", "dev"]  # The kit stops a cluster in this folder.
@@ -35,6 +35,13 @@ def remind_until(user: User, pushed: Callable[[], object]) -> None:
 class DrillCase(OneNodeCase):
     def drill(self, *words: object) -> Result:
         return self.parley("restore", *words, "--drill", *DRILL, "--port", PORT)
+
+    def end_daemons(self) -> None:
+        """Unlike `parley dev --stop`, this keeps the drill's data."""
+        for name, offset in ("chatd", 1001), ("logd", 1):
+            pid = Path(f"dev/{name}-1.pid").read_text().strip()
+            os.kill(int(pid), signal.SIGTERM)
+            until(lambda: not listening(at(offset)) and run("ps", "-o", "state=", pid).stdout.strip() in ("", "Z"))
 
 
 class Drill(DrillCase):
@@ -87,6 +94,7 @@ class Drill(DrillCase):
 
         del stored[:], sent[:]
         os.mkdir("dev")
+        cli("data-key", "add", "dev/data.key").ok()  # It lets the drill restart.
         write_settings(Path("dev/logd.ini"), **cold)
         write_settings(Path("dev/chatd.ini"), **files, opensearch=outside.url, oidc=outside.url, oidc_client="c",
                        oidc_secret="login", mail=outside.url.replace("http", "smtp"), mail_from="chat@example.org",
@@ -103,7 +111,7 @@ class Drill(DrillCase):
         self.assertEqual(cli("user", "erase", "--yes", "u/bob", "--json", *DRILL).ok().json["files"], 1)
         self.import_old("second", *DRILL)
 
-        cli("dev", "--stop", *DRILL).ok()
+        self.end_daemons()
         self.cluster.dev()  # The daemons empty the trash and move history when they start.
         command = json.dumps({"c": old, "name": "deploy"}).encode()
         response = request("/v1/command", command, {"Content-Type": "application/json", **alice.auth})
@@ -176,7 +184,7 @@ class Drill(DrillCase):
                                    "--port", PORT)
         result = drill.wait()
         self.assertFalse(listening(at(1)))
-        result.want("Ctrl-C", -signal.SIGINT, "real messages")
+        result.want("Ctrl-C", -signal.SIGINT, "interrupted")
 
     def test_it_never_mixes_with_a_real_cluster(self) -> None:
         self.alice.send(CHAT, "saved")
@@ -195,6 +203,8 @@ class Drill(DrillCase):
         self.drill("backups").want("another cluster's folder", 2, "not a drill")
         cli("dev", "--stop", *DRILL).ok()
         shutil.rmtree("dev")
+        os.mkdir("dev")
+        cli("data-key", "add", "dev/data.key").ok()
 
         user = linked_user(self.drill("backups").want("a drill", 0, "1 chat and 0 files").stdout)
         self.drill("missing").want("a mistake leaves the drill running", 1)
@@ -204,14 +214,15 @@ class Drill(DrillCase):
         self.assertEqual(os.stat("dev").st_mode & 0o777, 0o700)
         self.assertEqual(self.drill("backups", "--partitions", 2, "--json").ok().json["partitions_count"], 2)
         cli("dev", "--fresh", *DRILL).want("a drill's folder", 2, "holds a restore drill")
-        cli("dev", "--stop", *DRILL).ok()
+        self.end_daemons()
 
         self.cluster.start(2)
-        self.parley("cluster", "recover", "dev/logd-1", "--nodes", at(2)).want("no promotion", 1, "restore drill")
-        self.cluster.node(1, dir="dev/logd-1")
+        self.parley("cluster", "recover", "dev/logd-1", "--data-key", "dev/data.key", "--nodes", at(2)).want(
+            "no promotion", 1, "restore drill")
+        self.cluster.node(1, dir="dev/logd-1", data_key="dev/data.key")
         self.cluster.front(1, nodes=at(1), wait=False).listens(at(1001))
         until(lambda: b"restore drill" in request("/readyz")[2], "an ordinary front-end refuses the drill's data")
-        self.parley("backup", "backups").want("so does a timer", 3, "restore drill")
+        self.parley("backup", "backups").want("so does a backup", 3, "restore drill")
 
 
 class DryRun(OneNodeCase):

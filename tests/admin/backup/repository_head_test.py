@@ -28,23 +28,40 @@ class Folder(Machine, MonthlyCase):
 
     def test_a_living_cluster_is_neither_restored_nor_robbed_of_its_repository(self):
         self.cluster.start(2)
-        self.parley("restore", "--nodes", at(2)).want("an idle cluster", 1, ALIVE, "--drill")
+        self.parley("restore", "--nodes", at(2)).want("an idle cluster", 1, "has just written", "--drill")
         with Repeating(lambda number: self.alice.send(CHAT, f"{number}"), pause=0.2):
-            self.parley("restore", next(Path("backups").glob("2*")), "--nodes", at(2)).want("a busy one", 1, ALIVE)
+            (month,) = Path("backups").glob("2*")
+            self.parley("restore", month, "--nodes", at(2)).want("a busy one", 1, "has just written")
         self.parley("restore", "--dry-run").ok()
         self.cluster.init(at(2), "--partitions", 1)
         cli("backup", "init", "--take-over", env=on_machine_of(2)).want("an unrelated cluster", 1, ALIVE)
         self.store("still backed up")
         self.assertLessEqual(len(os.listdir("backups/head")), 2)
 
-    def test_a_superseded_cluster_cannot_take_its_repository_back(self):
+    def test_a_majority_that_responds_is_not_replaced_although_its_backup_has_stopped(self):
         self.writer.kill()
         self.cluster.start(2)
-        self.parley("restore", "--nodes", at(2)).ok()
-        successor = on_machine_of(2)
-        self.assertNotIn("watching", cli("backup", "init", "--take-over", env=successor).ok().out)
-        self.parley("backup", "init", "--take-over").want("the old cluster", 1, "new repository")
-        cli("backup", env=successor).ok()
+        self.parley("restore", "--nodes", at(2)).want("its node responds", 1, ALIVE, "1 of its 1 nodes")
+
+    def test_the_repository_passes_to_the_restored_cluster_and_the_old_one_stops(self):
+        self.writer.kill()
+        self.stop()
+        self.cluster.start(2)
+        self.parley("restore", "--nodes", at(2)).want("no flag is needed", 0, "now belongs to the new cluster")
+        cli("backup", env=on_machine_of(2)).ok()
+        self.start()
+        self.alice.send(CHAT, "only in the old cluster")
+        self.parley("backup", "init", "--take-over").want("ownership only moves forward", 1, "new repository")
+        before = segments()
+        self.start_writer("returned").says("has replaced this one", "lacks what they accepted after 2")
+        watch("status").want("its node stops", 10, "was superseded", "writes that the new cluster lacks")
+        self.assertEqual(segments(), before)
+
+        self.stop()
+        cli("cluster", "reinstate", self.cluster.folder(1)).ok()
+        self.start()
+        self.start_writer("reinstated").says("has replaced this one")
+        self.assertEqual(self.texts(CHAT)[-1], "only in the old cluster", "an operator's undo holds")
 
     def test_repeating_init_does_not_interrupt_the_backup(self):
         before = cli("status", "--json").json["backups"][0]["time_ms"]
@@ -126,7 +143,7 @@ class CutOff(Machine, ClusterCase):
         def recover(*words):
             return cli("cluster", "recover", "survivor", "--nodes", at(4), *words, build=TESTED)
 
-        recover().want("the majority works", 1, ALIVE)
+        recover().want("the majority works", 1, ALIVE, "has just written")
         wait_until_stored()
         for process in writer, self.cluster.fronts[1]:
             process.kill()

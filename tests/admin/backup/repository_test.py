@@ -94,8 +94,8 @@ class Repository(MonthlyCase):
             set_rule(prefix, action)
             self.parley(*init).want(action, 1, "lifecycle rule")
         self.assertEqual(store.objects, {})
-        for prefix, action in (("b/", expire), ("", move.format("STANDARD_IA")),
-                               ("", "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>")):
+        markers = "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>"
+        for prefix, action in ("b/", expire), ("", move.format("STANDARD_IA")), ("", markers):
             set_rule(prefix, action)
             self.assertNotIn("warning", self.parley(*init).ok().out)
         set_rule("", expire)
@@ -129,12 +129,64 @@ class Repository(MonthlyCase):
 
         self.alice.send(CHAT, k="del", re=seq)
         cli("backup", "revocations").ok()
-        self.restore("old", "--key", old_key, "--revocations", "backups", "--revocations-key", key)
+        elsewhere = {**os.environ, "PARLEY_CONFIG": os.devnull}
+        plan = "restore", "old", "--key", old_key, "--dry-run"
+        cli(*plan, env=elsewhere).want("the new key is missing", 1, "have moved", "--revocations")
+        for newer in ["etc/recovery.json"], ["backups", "--revocations-key", key]:
+            self.assertEqual(cli(*plan, "--json", "--revocations", *newer, env=elsewhere).ok().json["revocations_ms"],
+                             cli(*plan, "--json").ok().json["revocations_ms"])
+        self.restore("old", "--key", old_key)
         self.assertEqual(self.texts(CHAT), ["kept"])
         cli("backup", "init", "--take-over").ok()
         cli("backup").ok()
         cli("backup", "verify").ok()
         cli("backup", "verify", "backups", "--key", old_key).want("the old key", 1, "--key does not match")
+
+    def test_a_folder_that_gets_the_backups_back_has_no_successor(self) -> None:
+        for folder in "first", "second", "first":
+            cli("backup", "init", folder).ok()
+            cli("backup").ok()
+        self.assertNotIn("have moved", self.parley("restore", "first", "--dry-run").ok().out)
+        self.parley("restore", "second", "--dry-run").want("the last move", 0, "have moved")
+        shutil.rmtree("first")
+        self.parley("restore", "second", "--dry-run").want("a lost successor", 1, "own folder")
+        self.parley("restore", "second", "--dry-run", "--revocations", "second").ok()
+
+    def test_the_recovery_file_is_all_that_a_restore_needs(self) -> None:
+        store = StrictS3(self.addCleanup, secret="word")
+        Path("login").write_text("parley:word\n")
+        Path("etc/backup.key").write_bytes(bytes(range(1, 200)))
+        self.alice.send(CHAT, "saved")
+        cli("backup", "init", "s3://safe/a", "--s3-endpoint", store.url, "--s3-login", "login").want(
+            "the advice", 0, "etc/recovery.json")
+        cli("backup").ok()
+        self.assertEqual(Path("etc/recovery.json").stat().st_mode & 0o777, 0o600)
+        text = Path("etc/recovery.json").read_text()
+        shutil.rmtree("etc")
+        os.remove("login")
+        os.environ["PARLEY_CONFIG"] = os.devnull
+        for content, cause in (text[:-9].encode(), "complete recovery file"), (text.encode("utf-16"), "UTF-16"):
+            Path("saved.txt").write_bytes(content)
+            self.parley("restore", "saved.txt", "--dry-run").want(cause, 2, cause)
+        Path("saved.txt").write_text(text, "utf-8-sig", newline="\r\n")
+        for name, content in store.objects.items():
+            (path := Path("copy", name.partition("/a/")[2])).parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(content)
+        self.parley("backup", "verify", "copy", "--key", "saved.txt").want("it is also the key of a copy", 0, "intact")
+        self.restore("saved.txt")
+        self.assertEqual(self.texts(CHAT), ["saved"])
+
+    def test_a_machine_with_outdated_rules_deletes_nothing_early(self) -> None:
+        cli("backup", "init", "backups", "--keep-last", 1).ok()
+        outdated = ENV.read_text()
+        cli("backup", "init", "--keep-last", 9).ok()
+        ENV.write_text(outdated)
+        for _ in range(3):
+            cli("backup").ok()
+        self.parley("backup", "forget", "--yes").want("the repository's rule", 0, "kept 3")
+        self.parley("backup", "init").want("setup adopts it", 0, "retention: --keep-last 9")
+        self.parley("backup", "init", "--keep-last", 2).ok()
+        self.parley("backup", "forget", "--yes").want("an explicit change", 0, "kept 2")
 
     def test_the_rate_is_saved_for_every_scheduler(self) -> None:
         self.parley("backup", "init", "backups", "--rate", 1).ok()
@@ -225,8 +277,7 @@ class Repository(MonthlyCase):
         self.parley("backup", "forget", "--yes", "--keep-monthly", 12).want("the oldest stays", 0, "kept 2")
         self.parley("backup", "forget", "etc", "--keep-last", 1).want("a wrong folder", 1, "no complete backup")
         overwrite(min(Path("backups").glob("*/*.rows")), 200, b"rust")
-        with mock.patch.dict(os.environ, PARLEY_BACKUP_QUICK="1"):
-            self.assertNotIn("warning", self.parley("backup", folder, "--monthly", "--every", 3600).ok().out)
+        self.assertNotIn("warning", self.parley("backup", folder, "--monthly", "--quick").ok().out)
         self.parley("backup").want("it is not quick", 0, "copying this file's data again")
 
     def test_settings_include_what_links_point_to(self) -> None:
@@ -300,6 +351,7 @@ class Repository(MonthlyCase):
         self.assertIn("GetBucketVersioning", forecast()["erasure"])
         documents["versioning"] = 200, "<VersioningConfiguration/>"
         plain_ms = forecast()["erased_by_ms"]
+        self.assertIn("soft delete", forecast()["erasure"])
         documents["versioning"] = 200, "<V><Status>Enabled</Status></V>"
         documents["object-lock"] = documents["lifecycle"] = StrictS3.error(404, "NoSuchLifecycleConfiguration")
         self.assertIn("add a lifecycle rule", forecast()["erasure"])

@@ -53,7 +53,7 @@ class Superseded(ClusterCase):
 
     def recover_and_return(self) -> str:
         self.empty_first_node("first")
-        cli("cluster", "recover", "first", "--nodes", at(1)).want("a majority still works", 1, "3 nodes are running")
+        cli("cluster", "recover", "first", "--nodes", at(1)).want("a majority still works", 1, "2 of its 3 nodes respond")
         self.cluster.kill(2, 3)
         self.start(4, 5)
         new = cli("cluster", "recover", "first", "--json", "--nodes", at(1, 4, 5)).ok().json["cluster"]
@@ -93,15 +93,11 @@ class Superseded(ClusterCase):
         cli("backup", "kept", "--nodes", OLD_NODES).want("they do not prevent backups", 0)
 
     def restore_the_last_cluster(self, first: str) -> None:
+        source = cli("status", "--json", "--nodes", at(1)).json["nodes"][0]["status"]["cluster"]
         self.empty_first_node("third")
         restored = cli("restore", "kept", "--json", "--nodes", at(1)).ok().json["cluster"]
-        self.assertEqual(self.supersedes(), [self.old, first], "a restore inherits the list, and adds nothing")
+        self.assertEqual(self.supersedes(), [self.old, first, source], "a restore inherits the list, and adds to it")
         self.await_stop(restored)
-        cli("backup", "last", "--nodes", at(1)).ok()
-        self.empty_first_node("fourth")
-        cli("restore", "last", "--supersede", "--drill").want("a drill", 2, "leave out --supersede")
-        cli("restore", "last", "--supersede", "--nodes", at(1)).ok()
-        self.assertEqual(self.supersedes(), [self.old, first, restored])
 
 
 main()

@@ -31,7 +31,8 @@ class Machine:
     def set_up_repository(self, nodes, *place, backs_up=True):
         os.makedirs("etc", exist_ok=True)
         write_settings(Path("etc/parley.ini"), nodes=nodes)
-        self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=os.path.abspath("etc/parley.ini")))
+        self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=os.path.abspath("etc/parley.ini"),
+                                          TMPDIR=os.getcwd()))
         cli("backup", "init", *(place or ["backups", "--no-objects"]), "--keep-last", 1).ok()
         self.set_intervals(verify_every=366 * 86400)  # So that 03:30 is like any other time.
         if backs_up:

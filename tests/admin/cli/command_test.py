@@ -164,7 +164,7 @@ class Every(unittest.TestCase):
                                  (2, [meant] if meant else []))
 
     def test_a_time_may_be_written_in_the_usual_ways(self):
-        for time in ("2028-02-29", "2026-12-24 18:30:05", "2026-12-24 18:30 utc", "2026-12-24T18:30:05Z"):
+        for time in ("2024-02-29", "2026-12-24 18:30:05", "2026-12-24 18:30 utc", "2026-12-24T18:30:05Z"):
             self.assertEqual(run("restore", "--until", time, "-h").code, 0, time)
 
     def test_setup_gives_every_node_the_bucket(self):

@@ -13,7 +13,7 @@ endforeach()
 kit_test(replica_groups_test process groups_test)
 kit_tests(advice_test at_rest_test bootstrap_test conditions_test copy_test early_clock_test
   clock_guard_test deployment_test inbox_cursor_test move_test resize_test zones_test)
-kit_tests(connection_limit_test plain_http_test)
+kit_tests(connection_limit_test gaps_test plain_http_test)
 kit_test(bootstrap_soak soak bootstrap_test -k random_moments)
 kit_test(inbox_cursor_soak soak inbox_cursor_test)
 kit_test(at_rest_one_node_test process at_rest_test ENV AT_REST_NODES=1)

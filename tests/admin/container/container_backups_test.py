@@ -98,7 +98,7 @@ class Continuous(ContainerCase):
         self.stop(container)
         self.start().says("retention: --keep-daily 90\n", "continuing backup 1")
 
-    def test_another_cluster_needs_an_explicit_take_over(self):
+    def test_an_empty_cluster_gets_no_backups_but_a_restored_one_does(self):
         self.cluster.init(at(1), "--partitions", 1)
         container = self.start("--keep-daily", 90)
         self.wait_for_segment(container, "Survivor")
@@ -114,11 +114,6 @@ class Continuous(ContainerCase):
         self.cluster.wipe(1)
         self.cluster.start(1)
         cli("restore", *self.repository, "--nodes", at(1)).ok()
-        watch("status").says("belongs to another cluster")
-        # As with `docker compose run`, the command has a settings folder of its own.
-        Path("run").mkdir()
-        run(ENTRYPOINT, "parley", "backup", "init", *self.repository, "--take-over",
-            env={**os.environ, "PARLEY_CONFIG": "run/parley.ini"}).ok()
         container.says("retention: --keep-daily 90\n", "backup 1 contains")
         self.assertNotIn("another cluster", cli("status").out)
 

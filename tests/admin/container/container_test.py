@@ -124,7 +124,8 @@ class Compose(Case):
     def setUp(self):
         super().setUp()
         self.file = yaml.safe_load((FOLDER / "compose.yaml").read_text())
-        (self.work / "secrets").mkdir()
+        for folder in "secrets", "backups":  # Docker creates the source of a bind mount.
+            (self.work / folder).mkdir()
         self.assertEqual(self.job(self.spec("secrets")), 0)
 
     def spec(self, name):
@@ -255,7 +256,7 @@ class Compose(Case):
             runtime.start(spec)
         page = (FOLDER.parent / "docs/containers.md").read_text().replace("\\\n", "")
         commands = re.findall(r"^ *docker compose run --rm backup (.*)", page, re.MULTILINE)
-        self.assertEqual(len(commands), 3)
+        self.assertEqual(len(commands), 2)
         for command in commands:
             shutil.rmtree(self.work / "backup.tmp")  # Each container has its own.
             self.assertEqual(self.job(replace(self.spec("backup"), args=command.split())), 0, command)

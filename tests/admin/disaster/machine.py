@@ -51,6 +51,7 @@ class Machines:
             self.backup_key = ["--key", cluster.secret]
             Path("etc").mkdir()
             os.environ["PARLEY_CONFIG"] = os.path.abspath("etc/parley.ini")
+            os.environ["TMPDIR"] = os.getcwd()
             write_settings(Path("etc/parley.ini"), nodes=self.addresses)
         if encrypted:
             self.parley("data-key", "add", "data.key").ok()

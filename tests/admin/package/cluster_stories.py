@@ -186,7 +186,7 @@ def three_machines():
         list(pool.map(join, machines[3:], [token_from(machine) for machine in machines[1:3]]))
         wait_until_healthy(machines[4], 5)
         for _ in range(2):
-            list(pool.map(lambda machine: machine.run("systemctl start parley-backup"), machines))
+            list(pool.map(lambda machine: machine.run("parley backup"), machines))
     check_settings(machines)
     wait_until_healthy(first, 5)
     print(first.run("parley status"))
@@ -205,7 +205,7 @@ def three_machines():
     writer.stop()
     writer.check()
     for machine in new, *machines:
-        machine.run("systemctl start parley-backup parley-backup-verify; systemctl start parley-backup-revocations")
+        machine.run("parley backup; parley backup verify --record; parley backup revocations")
         assert_backup_units(machine)
         assert_nothing_failed(machine)
 
@@ -241,8 +241,7 @@ def check_backup_failover(machines, writer):
     writer.survives(f"{lost.name}, which writes them, is destroyed", lost.cut_power)
     until(lambda: max(map(last_takeover, machines)) > since)
     idle = min(machines, key=last_takeover)
-    idle.run("systemctl start parley-backup parley-backup-verify")
-    expect(idle.run("journalctl -u parley-backup"), "contains every write")
+    expect(idle.run("parley backup; parley backup verify --record"), "contains every write")
     writer.stop()
     # The rebuild shows that the continuous backup has the messages after that.
     stopped = time.monotonic()
@@ -250,10 +249,11 @@ def check_backup_failover(machines, writer):
           > min(backup["loss_ms"] for backup in json.loads(idle.run("parley status --json", None))["backups"]) + 3000)
 
 
-def check_rebuild(old, key, writer):
-    step("all machines burn, and three new ones start from the bucket and its key")
+def check_rebuild(old, recovery_file, writer):
+    step("all machines burn, and three new ones start from the recovery file")
     machines = [new_machine(number) for number in (4, 5, 6)]
-    restore = f"{HOST} --restore {BUCKET} --backup-dir {BUCKET} {S3} --backup-key <(echo {key}) --machines 3"
+    (machines[0].root / "root/recovery.json").write_text(recovery_file)
+    restore = f"{HOST} --restore /root/recovery.json --machines 3"
     expect(setup(machines[0], restore, 1), "is still running")
     for machine in old:
         machine.cut_power()
@@ -290,6 +290,6 @@ def adoption():
     for machine, token in zip(machines[1:], tokens_in(output), strict=True):
         expect(join(machine, token), "The cluster has 3 machines")
     set_hosts(WORK, {**HOSTS, HOST: FLOATING})
-    key = first.run("cat /etc/parley/backup.key").strip()
+    recovery_file = first.run("cat /etc/parley/recovery.json")
     check_backup_failover(machines, writer)
-    check_rebuild(machines, key, writer)
+    check_rebuild(machines, recovery_file, writer)

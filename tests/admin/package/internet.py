@@ -47,14 +47,10 @@ def assert_nothing_failed(machine):
     assert not failed.strip(), failed
 
 
-def assert_backup_units(machine, *, timers=False):
-    """Either the three timers or the continuous backup must be enabled and running, and not both."""
-    wanted = ([f"parley-backup{job}.timer" for job in ("-revocations", "-verify", "")] if timers else
-              ["parley-backup-continuous.service"])
-    enabled = machine.run("systemctl list-unit-files --no-legend --state=enabled 'parley-backup*'")
-    assert sorted(line.split()[0] for line in enabled.splitlines()) == wanted, enabled
-    until(lambda: all(machine.show(unit, "ActiveState") == "active" for unit in wanted))
-    assert bool(machine.run("systemctl list-units --no-legend --state=active 'parley-backup*.timer'")) == timers
+def assert_backup_units(machine):
+    unit = "parley-backup-continuous.service"
+    assert machine.run("find /etc/systemd -name 'parley-backup*' -printf %f") == unit
+    until(lambda: machine.show(unit, "ActiveState") == "active")
 
 
 def start_pebble(days=90):

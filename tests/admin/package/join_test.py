@@ -73,7 +73,6 @@ class Machine:
         return self.run("pkill --older 3 -f '^parley vault list --key' || true; ls /var/lib/units") == ""
 
     def wait_for_backups(self, folder="/var/backups/parley"):
-        """The continuous backup must do all the work, without the timers."""
         until(lambda: any(self.root.glob(f"{folder[1:]}/*/continuous")))
         assert self.run("cd /var/lib/units; echo parley-backup*") == "parley-backup-continuous\n"
 
@@ -140,14 +139,20 @@ def check_agent(first, second, third):
     wait_until_healthy(first, 3)
 
     step("another machine's backups to the same path do not make this one's full")
-    first.run("systemctl start parley-backup")
-    third.run("systemctl start parley-backup")
-    assert "full" not in first.run("systemctl start parley-backup")
+    first.run("parley backup")
+    third.run("parley backup")
+    assert "full" not in first.run("parley backup")
     for machine in first, third:
         expect(machine.run("cd /var/backups; mv parley unmounted; parley backup", 1), "repository in", "is gone")
         machine.run("cd /var/backups; mv -T unmounted parley; parley backup")
 
+    step("a change that would lock everybody out is refused")
+    expect(first.run("parley config set origin https://other.example.org", 2), "no browser could log in")
+    first.run(f"parley config set origin https://{HOST}/ https://other.example.org")
+
     step("every machine makes a new local folder its own repository")
+    expect(first.run("mkdir /var/backups/old; parley backup /var/backups/old; "
+                     "parley-server setup --backup-dir /var/backups/old", 1), "backups still go to /var/backups/parley")
     first.run("parley-server setup --backup-dir /var/backups/new")
     for machine in first, second, third:
         machine.wait_for_backups("/var/backups/new")
@@ -204,10 +209,13 @@ def check_rebuilds(survivor, others):
 
     step("its backup and key rebuild the cluster, with the settings")
     survivor.cut_power()
-    sh(f"cp -a {survivor.root}/var/backups/parley {survivor.root}/etc/parley/backup.key {new.root}/var/home")
+    sh(f"cp -a {survivor.root}/var/backups/parley {new.root}/var/backups")
+    expect(new.run(f"parley-server setup {HOST}", 1), "has backups", "--restore")
+    assert new.run("rm -r /var/backups/parley; ls /etc/parley") == ""
+    sh(f"cp -a {survivor.root}/var/backups/parley {survivor.root}/etc/parley/recovery.json {new.root}/var/home")
     restore = f"parley-server setup {HOST} --restore parley --machines 3 --backup-key"
     new.run(f"{restore} <(openssl rand -hex 32)", 1)
-    for machine, token in zip(others, tokens_in(new.run(f"{restore} backup.key")), strict=True):
+    for machine, token in zip(others, tokens_in(new.run(f"{restore} recovery.json")), strict=True):
         join(machine, token, "--reset")
     wait_until_healthy(new, 3)
     expect(others[0].run("parley bot list"), "Survivor")
@@ -233,7 +241,6 @@ def check_adoption(foreign):
     output = first.run(f"parley-server setup {HOST} --adopt parley-setup")
     expect(machines[1].run(f"parley-server setup {HOST} --adopt .", 1), "already manages")
     machines[1].run("echo 'allow-network = 10.0.0.0/8' >>/etc/parley/chatd.ini")
-    machines[1].run("systemctl enable --now parley-backup{,-verify,-revocations}.timer")
     tokens = tokens_in(output)
     expect(machines[1].run(f"parley-server join {tokens[0]}"), "keeps its own `allow-network`")
     join(machines[2], tokens[1])

@@ -54,6 +54,19 @@ class Preinst(unittest.TestCase):
         self.node(10, settings + "upgrade-data = Yes # once\r\n", "logd-2.ini")
         self.assertEqual(self.install(), "")
 
+    def test_backup_timers_that_the_service_could_not_replace_are_named(self):
+        units, etc = self.root / "etc/systemd/system", self.root / "etc/parley"
+        (units / "timers.target.wants").mkdir(parents=True)
+        (units / "timers.target.wants/parley-backup.timer").symlink_to("/usr/lib/systemd/system/parley-backup.timer")
+        self.assertIn("parley.ini", self.install())
+        (etc / "parley.ini").write_text("[parley]\nnodes = 127.0.0.1:7001\n")
+        (etc / "backup.env").write_text("PARLEY_BACKUP_OPTIONS=--nodes 127.0.0.1:7002\n")
+        self.assertIn("remove them from backup.env", self.install())
+        (etc / "backup.env").write_text("# PARLEY_BACKUP_OPTIONS=--nodes 127.0.0.1:7002\n")
+        self.assertEqual(self.install(), "")
+        (units / "parley-backup.service.d").mkdir()
+        self.assertIn("parley-backup-continuous.service.d", self.install())
+
     def test_files_that_the_daemons_cannot_read_are_named(self):
         for name, encoding, refused in [("chatd.ini", "utf-8-sig", False), ("chatd.ini", "latin-1", True),
                                         ("chatd.ini", "utf-16", True), ("ca.pem", "utf-16-le", True),

@@ -13,7 +13,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from kit import BUILD, WORK, StrictS3, at, helper, main
+from kit import BUILD, WORK, StrictS3, at, helper, main, run
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "admin/package/server"))
 os.environ["PATH"] = f"{BUILD}:{os.environ['PATH']}"
@@ -53,7 +53,7 @@ class Server(unittest.TestCase):
         server.BACKUP_KEY.write_text("a" * 64)
         (server.ETC / "logd.ini").write_text(f"[logd]\nclient = {server.LOCAL_NODE}\n")
 
-    def test_prune_deletes_only_this_servers_backups(self):
+    def test_the_default_rule_deletes_only_this_servers_backups(self):
         server, backups = self.server, self.work / "backups"
         backups.mkdir()
         (self.work / "other.key").write_text("b" * 64)
@@ -66,7 +66,8 @@ class Server(unittest.TestCase):
             (backups / month / "photo.jpg").touch()
         server.BACKUP_SETTINGS.write_text(f"PARLEY_BACKUP_DIR={backups}\nPARLEY_BACKUP_MONTHS=2\n"
                                           f"PARLEY_BACKUP_OPTIONS=--key {server.BACKUP_KEY}\n")
-        server.prune(None)
+        self.fake_units()
+        server.run("parley", "backup", "forget", "--yes")
         self.assertEqual({file.parent.name for file in backups.glob("*/*.backup")},
                          {"2001-01", "2001-03.kept", "2001-05", "2001-07"})
         self.assertEqual(len(list(backups.glob("*/photo.jpg"))), 3)
@@ -83,14 +84,6 @@ class Server(unittest.TestCase):
         server.DATA.mkdir(parents=True)
         (server.DATA / "identity").touch()
         self.assertRaisesRegex(server.Failure, "no backup found", server.start_node, ["/mistyped"])
-
-    def test_a_restore_asks_for_objects_only_if_the_settings_name_a_bucket(self):
-        server = self.server
-        server.run, server.show = mock.Mock(), mock.Mock()
-        for line, wanted in ("# s3 = https://localhost/files", False), ("s3 = https://localhost/files", True):
-            (server.ETC / "chatd.ini").write_text(line + "\n")
-            server.start_node(["/backup"])
-            self.assertEqual("--objects" in server.show.call_args.args, wanted)
 
     def test_files_that_backups_leave_out_are_named(self):
         server, work = self.server, self.work
@@ -131,7 +124,7 @@ class Server(unittest.TestCase):
         for name in before - {"backup.key"}:
             (server.ETC / name).unlink()
         with mock.patch("builtins.print") as printed:
-            server.restore_settings(server.restore_source(options))
+            server.restore_settings(server.restore_source(options), "a copy")
         self.assertRegex(str(printed.call_args_list), "Warning: new backups go to .*s3://safe/chat.*--backup-dir")
         self.assertEqual(set(os.listdir(server.ETC)), before - {"cluster-id"})
         self.assertFalse(server.has_grown())
@@ -143,9 +136,34 @@ class Server(unittest.TestCase):
         server.configure_backups(options)
         helper("backup", server.backup_setting("DIR"), *server.backup_setting("OPTIONS").split())
 
+    def test_a_recovery_file_brings_back_the_key_and_the_cluster_keeps_its_bucket(self):
+        server, store, login = self.server, StrictS3(self.addCleanup), self.work / "login"
+        self.fake_units()
+        login.write_text("parley:a-secret-word\n")
+        for name in "server.ini", "chatd.ini":
+            (server.ETC / name).touch()
+        self.configure_backups("s3://safe/chat", s3_endpoint=store.url, s3_login=str(login))
+        server.start_backups()
+        options = argparse.Namespace(restore=str(server.RECOVERY_FILE.rename(self.work / "saved")), backup_dir=None,
+                                     backup_key=None, s3_login=None, floating_address=None)
+        shutil.rmtree(server.ETC)
+        server.ETC.mkdir()
+        source = server.prepare_restore(options, self.work)
+        self.assertEqual((server.BACKUP_KEY.read_text(), server.backup_setting("DIR")), ("a" * 64, "s3://safe/chat"))
+        server.run("parley", "restore", *source, "--dry-run")
+
+    def test_a_first_setup_refuses_a_bucket_that_has_backups(self):
+        server, store, login = self.server, StrictS3(self.addCleanup), self.work / "login"
+        login.write_text("parley:a-secret-word\n")
+        options = argparse.Namespace(backup_dir="s3://safe/chat", s3_endpoint=store.url, s3_region=None,
+                                     s3_login=str(login))
+        server.check_no_backups(options)
+        helper("backup", options.backup_dir, "--monthly", *server.bucket_options(options))
+        self.assertRaisesRegex(server.Failure, "add --restore", server.check_no_backups, options)
+
     def test_a_later_backup_folder_gets_the_s3_objects_unless_they_are_turned_off(self) -> None:
         server = self.server
-        server.DEFAULT_BACKUPS = str(self.work / "default")
+        server.DEFAULT_BACKUPS, server.move_backups = str(self.work / "default"), mock.Mock()
         for folder, objects in (None, ""), (server.DEFAULT_BACKUPS, ""), (str(self.work / "mount"), str(server.ETC)):
             server.configure_backups(argparse.Namespace(backup_dir=folder))
             self.assertEqual(server.backup_setting("OBJECTS"), objects)
@@ -294,12 +312,45 @@ class Server(unittest.TestCase):
         server.hold_floating_address("192.0.2.50")
         self.assertEqual(server.systemctl.call_count, 4)
 
-    def test_only_a_restore_that_replaces_a_cluster_supersedes_it(self):
-        self.server.restore_settings = mock.Mock()
-        for machines, floating, wanted in (None, None, False), (3, None, True), (None, "192.0.2.50", True):
-            options = argparse.Namespace(restore="/backup", backup_key=None, backup_dir=None, machines=machines,
-                                         floating_address=floating)
-            self.assertEqual("--supersede" in self.server.prepare_restore(options, self.work), wanted)
+    def test_two_holders_of_the_floating_address_are_reported_unless_one_has_just_given_it_up(self):
+        server, (agent, members) = self.server, self.agent_of_three()
+        server.save({"floating-address": "192.0.2.50"})
+        server.is_own_address = lambda _: True
+        update = agent.cluster.update
+        agent.cluster.update = lambda name, edit: update(name, edit) or agent.cluster.get(name)
+        for seconds, holds, up, reported in ((0, True, {1, 2}, False), (60, False, {1, 2}, False),
+                                             (200, True, {1}, False), (400, True, {1}, False),
+                                             (500, True, {1, 2}, False), (700, True, {1, 2}, True)):
+            members["2"]["holds"], agent.problems = holds, []
+            with mock.patch("time.monotonic", return_value=seconds):
+                agent.check_holders(server.Status("", {}, up))
+            self.assertEqual("machines 1 and 2 all have" in str(agent.problems), reported, seconds)
+
+    def test_the_address_that_the_name_needs_is_not_dropped(self):
+        self.server.save({"floating-address": "127.0.0.5"})
+        for address in "127.0.0.6", "":
+            self.assertRaisesRegex(self.server.Failure, "DNS", self.server.check_name_stays_reachable, "127.0.0.5",
+                                   address)
+        self.server.check_name_stays_reachable("127.0.0.6", "127.0.0.6")
+
+    def test_a_router_id_that_another_cluster_uses_is_avoided(self):
+        script = """if True:
+            import socket, sys, threading, time
+            sys.path.append(sys.argv[1])
+            from parley_server import floating
+            floating.saved, floating.device_for, floating.LISTEN_SECONDS = lambda _: "", lambda _: "lo", 1
+
+            def announce():
+                link = socket.socket(socket.AF_INET, socket.SOCK_RAW, floating.VRRP)
+                while not time.sleep(0.01):
+                    link.sendto(bytes([0x31, 50, 150, 1, 0, 100, 0, 0, 10, 0, 1, 50]), (floating.GROUPS[4], 0))
+
+            threading.Thread(target=announce, daemon=True).start()
+            print(*map(floating.choose_router, ["10.0.1.50", "10.0.2.50", "10.0.2.51"]))"""
+        chosen = run("unshare", "--map-root-user", "--net", "sh", "-ec",
+                     'ip link set lo up multicast on; ip route add 224.0.0.0/4 dev lo src 127.0.0.1; exec "$@"', "sh",
+                     sys.executable, "-B", "-c", script, sys.path[-1]).ok().stdout
+        self.assertEqual(chosen.split(), ["50", "255", "51"])
 
     def test_a_finished_restore_or_recovery_is_not_repeated(self):
         server = self.server
@@ -353,26 +404,24 @@ class Server(unittest.TestCase):
         options = {"backup_dir": str(folder), "s3_endpoint": None, "s3_region": None, "s3_login": None, **more}
         self.server.configure_backups(argparse.Namespace(**options))
 
-    def test_timers_run_only_while_the_folder_is_not_a_repository(self):
-        server, units, folder = self.server, self.fake_units(), self.work / "backups"
-        self.configure_backups(folder)
-        for schedule in server.start_backups, lambda: server.follow_backups(take_over=True):
-            helper("backup", folder, "--key", server.BACKUP_KEY)  # Without --monthly, this makes `init` fail.
-            schedule()
-            self.assertEqual(units, set(server.BACKUP_UNITS))
-            shutil.rmtree(folder)
-            schedule()
-            self.assertEqual(units, {server.CONTINUOUS_UNIT})
-            self.assertTrue((folder / "repository").exists())
-            self.configure_backups(folder := self.work / "second")
+    def test_the_backups_move_only_to_a_place_that_works(self):
+        server, units, first, second = self.server, self.fake_units(), self.work / "first", self.work / "second"
+        self.configure_backups(first)
+        server.start_backups()
+        helper("backup", second, "--key", server.BACKUP_KEY)  # Without --monthly, this makes `init` fail.
+        self.assertRaisesRegex(server.Failure, "still go to", self.configure_backups, second)
+        self.assertEqual((units, server.backup_setting("DIR")), ({server.BACKUP_UNIT}, str(first)))
+        shutil.rmtree(second)
+        self.configure_backups(second)
+        self.assertTrue(list(first.glob("repository/*.successor")) and (second / "repository").exists())
 
     def test_a_new_bucket_gets_a_retention_rule(self):
         server, store, login = self.server, StrictS3(self.addCleanup), self.work / "login"
-        units = self.fake_units(*server.BACKUP_TIMERS)
+        units = self.fake_units()
         login.write_text("parley:a-secret-word\n")
         self.configure_backups("s3://safe/new", s3_endpoint=store.url, s3_login=str(login))
-        self.assertTrue(server.start_backups())
-        self.assertEqual((units, server.backup_setting("KEEP")), ({server.CONTINUOUS_UNIT}, "--keep-months 2"))
+        server.start_backups()
+        self.assertEqual((units, server.backup_setting("KEEP")), ({server.BACKUP_UNIT}, "--keep-months 2"))
         server.check_shareable({"files": {"backup.env": server.content(server.BACKUP_SETTINGS)}})
 
     def test_a_missing_mount_gets_no_repository_and_no_backup_but_the_service_waits_for_it(self):
@@ -381,20 +430,18 @@ class Server(unittest.TestCase):
         server.save({"backup-mount": str(folder), "rebuilding": "yes"})
         server.shares_destination = lambda: False
         self.assertRaisesRegex(server.Failure, "is not mounted", server.start_backups)
-        self.assertEqual(units, {server.CONTINUOUS_UNIT})
+        self.assertEqual(units, {server.BACKUP_UNIT})
         units.clear()
         server.follow_backups(take_over=True)
-        self.assertEqual((units, os.listdir(folder)), ({server.CONTINUOUS_UNIT}, []))
+        self.assertEqual((units, os.listdir(folder)), ({server.BACKUP_UNIT}, []))
         self.assertNotIn("start", [call.args[0] for call in server.systemctl.call_args_list])
         server.shares_destination = lambda: True
-        self.assertTrue(server.start_backups())
+        server.start_backups()
 
     def test_the_agent_reports_only_the_backup_units_that_should_run(self):
         server = self.server
-        states = {"parley-renew.timer": "active", "parley-backup": "failed", server.CONTINUOUS_UNIT: "activating"}
-        for timers, result, wanted in (([], "success", []), ([], "exit-code", [server.CONTINUOUS_UNIT]),
-                                       (["parley-backup.timer"], "success", ["parley-backup.timer", "parley-backup"])):
-            server.is_enabled = timers.__contains__
+        states = {"parley-renew.timer": "active", server.BACKUP_UNIT: "activating"}
+        for result, wanted in ("success", []), ("exit-code", [server.BACKUP_UNIT]):
             server.attempt = lambda _, verb, *units: mock.Mock(stdout=f"Result={result}" if verb == "show" else
                                                                " ".join(states.get(unit, "inactive") for unit in units))
             agent = server.Agent()

@@ -117,13 +117,12 @@ def check_renewal(machine, trust, browser, chat):
 
 def check_backups(machine):
     step("backups are made, verified and pruned")
-    machine.run("cd /var/backups/parley; systemctl start parley-backup; month=$(ls -d 2* | tail -n 1); "
+    machine.run("cd /var/backups/parley; parley backup; month=$(ls -d 2* | tail -n 1); "
                 "for old in 2001-01 2001-02 2001-01.kept; do cp -a $month $old; done")
-    machine.run("systemctl start parley-backup-revocations")
-    machine.run("cd /etc/parley; mv backup.key key; openssl rand -hex 32 >backup.key")
-    machine.run("systemctl start parley-backup-verify", 1)
-    expect(machine.run("mv /etc/parley/key /etc/parley/backup.key; ls /var/backups/parley"), "2001-01\n")
-    machine.run("systemctl start parley-backup-verify parley-backup-revocations")
+    machine.run("echo PARLEY_BACKUP_VERIFY_EVERY=5 >>/etc/parley/backup.env")
+    until(lambda: "a restore last worked" in machine.run("parley status", None))
+    until(lambda: "2001-01\n" not in machine.run("ls /var/backups/parley"))
+    machine.run("sed -i /VERIFY_EVERY/d /etc/parley/backup.env")
     # Two months are kept. If a month has ended since setup, both of them are real ones.
     real = {path[:7] for path in machine.run("cd /var/backups/parley; ls */*.backup").split() if path[:4] != "2001"}
     expected = ["2001-01.kept"] if len(real) == 2 else ["2001-01.kept", "2001-02"]
@@ -207,7 +206,7 @@ def check_growth(first, trust, cookie, chat):
     expect(setup(first, f"{HOST} --restore /var/backups/parley/2001-02", 1), "parley cluster replace 1")
     first.run("parley cluster replace 1")
     setup(first)
-    first.run("systemctl start parley-renew parley-backup-verify")
+    first.run("systemctl start parley-renew; parley backup verify --record")
 
     step("behind a load balancer, setup leaves HTTPS alone")
     first.run("sed -i -E '/^(tls-cert|http|acme) /d; s/^listen.*/listen = 0.0.0.0:8001/' /etc/parley/chatd.ini; "
@@ -260,7 +259,7 @@ def check_backup_folder(machine):
     step("backups move to another folder")
     expect(setup(machine, f"{HOST} --backup-dir backups", 2), "absolute path")
     expect(setup(machine, f"{HOST} --backup-dir '/var/chat backups'"), "Backups go to /var/chat backups ")
-    machine.run("systemctl start parley-backup-verify; parley backup list /var/chat*/2* --key /etc/parley/backup.key")
+    machine.run("parley backup verify; parley backup list /var/chat*/2* --key /etc/parley/backup.key")
 
 
 def one_machine():
@@ -350,11 +349,16 @@ def life_cycle():
     if not has_old:
         print("skipped: the upgrade from 0.5, which has no packages for this system")
     step("install " + ("0.5" if has_old else "this version"))
-    machine.run(f"""{INSTALL} iproute2 {THREE_PACKAGES.replace('/new/', '/old/') if has_old else THREE_PACKAGES}
+    machine.run(f"""{INSTALL} iproute2 openssl {THREE_PACKAGES.replace('/new/', '/old/') if has_old else THREE_PACKAGES}
         parley setup 127.0.0.1; cp parley-setup/1/* /etc/parley/; chown parley /etc/parley/*
         systemctl enable --now logd chatd""")
     until(lambda: listens(machine, 7001))
     machine.run("parley cluster init --nodes 127.0.0.1:7001; parley bot add Survivor")
+
+    if has_old:
+        machine.run("""cd /etc/parley; openssl rand -hex 32 >backup.key
+            printf 'PARLEY_BACKUP_DIR=/backup\nPARLEY_BACKUP_OPTIONS=--key /etc/parley/backup.key\n' >backup.env
+            systemctl enable --now parley-backup{,-verify,-revocations}.timer; systemctl start parley-backup""")
 
     step("upgrade")
     pids = machine.run("systemctl show --value --property=MainPID logd chatd").split()
@@ -362,6 +366,9 @@ def life_cycle():
     for unit, pid in zip(("logd", "chatd"), pids):
         assert machine.show(unit, "MainPID") not in (pid, "0"), f"{unit} was not restarted"
     until(lambda: "\nhealthy" in machine.run("parley status", None))
+    if has_old:
+        assert_backup_units(machine)
+        until(lambda: any(machine.root.glob("backup/*/continuous/*.segment")) or not machine.run("parley bot add New"))
     expect(machine.run("parley cluster upgrade; parley bot list"), "Survivor")
     check_readiness_and_reload(machine, "logd", 7001, "/etc/parley/logd.ini")
     check_readiness_and_reload(machine, "chatd", 8001, "/etc/parley/chatd.ini")
@@ -388,7 +395,7 @@ def life_cycle():
     check_overrides(machine)
 
     step("remove and purge")
-    machine.run("systemctl enable --now parley-backup-verify.timer; apt-get remove -y 'parley*'")
+    machine.run("apt-get remove -y 'parley*'")
     assert machine.run("ss -Hltn") == ""
     assert machine.run("systemctl list-units --no-legend --state=active 'parley*' 'logd*' 'chatd*'") == ""
     assert machine.run("find /etc/systemd -xtype l -path '*.wants/*'") == ""

@@ -146,7 +146,12 @@ static void lose_majority(void)
 {
     cluster_kill(&cluster, "logd", 3, SIGKILL);
     expect_email("`parley-server join --replace 3`");
+    cr_expect_null(strstr((char *)mailbox.heard.data, "invalid"), "the cause is the connection");
     expect_status("node_down", true);
+    cr_expect_not_null(strstr(output, "\"name\":\"alerts\""));
+    cluster_advance(2 * MINUTE);
+    expect_status("node_down", true);
+    cr_expect_null(strstr(output, "\"name\":\"alerts\""), "an alert has been delivered");
     cluster_kill(&cluster, "logd", 2, SIGKILL);
 }
 

@@ -261,6 +261,14 @@ test('a silent server is left; one that speaks is not', async () => {
     assert.notEqual(session.state, 'online');
 });
 
+test('a listener sends something every five seconds, so that a new holder of the address resets it', async () => {
+    session.start();
+    const socket = await online();
+    socket.sent.length = 0;
+    for (let ms = 0; ms < 21000; ms += 250) mock.timers.tick(250);
+    assert.deepEqual(socket.sent, [{}, {}, {}, {}]);
+});
+
 test('a server that was asked and says nothing is left sooner', async () => {
     session.start();
     const socket = await online();

@@ -13,17 +13,17 @@ import sys
 import time
 from collections.abc import Iterator
 
-from .backups import BACKUP_TIMERS, CONTINUOUS_UNIT, backup_setting, follow_backups
+from .backups import BACKUP_UNIT, backup_setting, follow_backups
 from .certificates import renew_internal_certificates
 from .challenges import serve_challenges
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
 from .files import own_client, own_number, save, saved
-from .floating import ADDRESS_UNIT, ELECTION_SECONDS, hold_floating_address
+from .floating import ADDRESS_UNIT, ELECTION_SECONDS, GROUPS, hold_floating_address
 from .https import is_due, manages_https
 from .join import MACHINES_MAX, TOO_FEW_MACHINES
 from .members import (AGENT_UNIT, drop_removed_machines, forget_machine, is_confirmed, is_listed,
                       list_at_floating_address, record_address, stop_machine)
-from .network import probe_port
+from .network import is_own_address, probe_port
 from .paths import BACKUP_LOGIN, BACKUP_SETTINGS
 from .sharing import apply_settings, install_options
 from .system import Failure, attempt, is_active, is_enabled, machine_lock, reload_if_pending, systemctl, wait_until
@@ -45,6 +45,7 @@ class Agent:
         self.next_renewal = 0.0
         self.renewal_pause = RENEWAL_RETRY_SECONDS
         self.front_end_down_since: float | None = None
+        self.shared_since: float | None = None
 
     @contextlib.contextmanager
     def step(self) -> Iterator[None]:
@@ -91,7 +92,7 @@ class Agent:
         if not (server := self.cluster.get("server")):
             raise Failure("its setup is unfinished; run `parley-server setup` there again")
         with self.step():
-            hold_floating_address(server["floating-address"])
+            hold_floating_address(server["floating-address"], server.get("router-id", ""))
         edited = install_options(self.cluster, server)
         for path in edited:
             if len(status.nodes) > 1 and path != BACKUP_LOGIN:  # Another program may renew temporary credentials.
@@ -115,9 +116,8 @@ class Agent:
             self.renewal_pause = RENEWAL_RETRY_SECONDS
 
     def check_units(self) -> None:
-        timers = ["parley-renew.timer", *filter(is_enabled, BACKUP_TIMERS)]
-        running = [*timers, CONTINUOUS_UNIT, *([ADDRESS_UNIT] if saved("floating-address") else [])]
-        units = [*running, *(timer.removesuffix(".timer") for timer in timers)]
+        running = ["parley-renew.timer", BACKUP_UNIT, *([ADDRESS_UNIT] if saved("floating-address") else [])]
+        units = [*running, "parley-renew"]
         for unit, state in zip(units, attempt("systemctl", "is-active", *units).stdout.split()):
             if state == "failed":
                 self.problems.append(f"{unit} failed; see `journalctl -u {unit}` there")
@@ -128,6 +128,25 @@ class Agent:
         floating = saved("floating-address")
         if floating and not wait_until(lambda: probe_port(floating, 443) == "open", 2 * ELECTION_SECONDS):
             self.problems.append(f"no front-end responds at {floating}; see `journalctl -u {ADDRESS_UNIT}`")
+
+    def check_holders(self, status: Status) -> None:
+        """Machines that cannot hear each other's announcements all take the floating address."""
+        floating, number = saved("floating-address"), str(own_number())
+        holds = bool(floating) and is_own_address(floating)
+
+        def record(machines: Document) -> None:
+            if is_listed(machines) and machines["members"][number].get("holds", False) != holds:
+                machines["members"][number]["holds"] = holds
+
+        members = self.cluster.update("machines", record)["members"]
+        holders = [name for name, machine in members.items() if machine.get("holds") and int(name) in status.up]
+        if not holds or len(holders) < 2:
+            self.shared_since = None
+        elif self.shared_since is None:
+            self.shared_since = time.monotonic()
+        elif time.monotonic() - self.shared_since > 2 * REPORT_SECONDS:  # A former holder has reported by then.
+            self.problems.append(f"machines {' and '.join(holders)} all have the address {floating}; allow VRRP (IP "
+                                 f"protocol 112) to the multicast groups {' and '.join(GROUPS.values())}")
 
     def check_front_end(self) -> None:
         """A cleanly stopped front-end triggers no other warning, but it cannot take over the floating address."""
@@ -149,6 +168,8 @@ class Agent:
                 apply_settings()
             with self.step():
                 self.follow_options(status)
+            with self.step():
+                self.check_holders(status)
             with self.step():
                 expire_tokens(self.cluster, status)
             reload_if_pending()

@@ -1,8 +1,4 @@
-"""Configures and schedules the backups.
-
-Every machine runs the continuous backup, which does all the work for a repository. The timers run only for a folder
-that could not become one. The continuous backup then keeps warning the administrators.
-"""
+"""Configures the backups, and starts their service on every machine."""
 import argparse
 import re
 import secrets
@@ -10,13 +6,11 @@ from pathlib import Path
 
 from .files import change, daemon_settings, old_name, read, save, saved, values, write
 from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, DEFAULT_BACKUPS, ETC
-from .system import Failure, attempt, run, show, systemctl
+from .system import Failure, attempt, run, systemctl
 
-BACKUP_SERVICES = ["parley-backup", "parley-backup-revocations", "parley-backup-verify"]
-BACKUP_TIMERS = [f"{service}.timer" for service in BACKUP_SERVICES]
-CONTINUOUS_UNIT = "parley-backup-continuous"
-BACKUP_UNITS = [*BACKUP_TIMERS, CONTINUOUS_UNIT]
-LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "overlay", "tmpfs"}
+BACKUP_UNIT = "parley-backup-continuous"
+LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "overlay", "tmpfs", "jfs",
+                      "ntfs3", "vfat", "exfat"}
 S3_OPTIONS = ["--s3-endpoint", "--s3-region", "--s3-login", "--outbound-proxy", "--outbound-proxy-login"]
 # A pattern for the names of settings that hold a path. data-key is left out, because it belongs on another disk.
 FILE_SETTINGS = r"(?:[^=#;\s]*-(?:account|ca|cert|file|login|secret|token)|tls-key|apns-key|key|turn)"
@@ -55,7 +49,35 @@ def bucket_options(options: argparse.Namespace) -> list[str]:
     return words
 
 
+def check_no_backups(options: argparse.Namespace) -> None:
+    """A new, empty cluster in front of existing backups usually means that --restore was forgotten."""
+    folder = options.backup_dir or DEFAULT_BACKUPS
+    if not is_bucket(folder) and not Path(folder).exists():
+        return
+    place = without(bucket_options(options), "--key") if is_bucket(folder) else []
+    done = attempt("parley", "backup", "list", folder, *place)
+    if " UTC " in done.stdout or "encrypted" in done.stderr:
+        raise Failure(f"nothing was changed, because {folder} has backups. To continue with them, add --restore and "
+                      "their recovery file. To start empty, pass another --backup-dir.")
+    if done.returncode != 0:
+        raise Failure(f"nothing was changed: {done.stderr.strip().removeprefix('parley: ')}")
+
+
+def move_backups(options: argparse.Namespace) -> None:
+    """`init` switches only to a place that works, and leaves a pointer to it in the old one."""
+    place = without(bucket_options(options), "--key") if is_bucket(options.backup_dir) else []
+    if not place:
+        Path(options.backup_dir).mkdir(mode=0o700, parents=True, exist_ok=True)
+    done = attempt("parley", "backup", "init", options.backup_dir, *place)
+    if done.returncode != 0:
+        raise Failure(f"backups still go to {backup_setting('DIR')}, because `parley backup init` failed:\n"
+                      + done.stderr.strip())
+    print(done.stderr, end="")
+
+
 def configure_backups(options: argparse.Namespace) -> None:
+    if BACKUP_SETTINGS.exists() and options.backup_dir not in (None, backup_setting("DIR")) and not saved("rebuilding"):
+        move_backups(options)
     if not BACKUP_SETTINGS.exists():
         if not BACKUP_KEY.exists():
             write(BACKUP_KEY, secrets.token_hex(32) + "\n")
@@ -101,68 +123,43 @@ def set_local_backups_aside() -> None:
     folder = Path(backup_setting("DIR"))
     target = old_name(folder / "parley")
     for path in [*folder.glob("[0-9][0-9][0-9][0-9]-[01][0-9]*"), *folder.glob("objects-*"),
-                 *folder.glob("repository"), *folder.glob("head")]:
+                 *folder.glob("repository"), *folder.glob("head"), *folder.glob("encrypted-at-rest")]:
         target.mkdir(mode=0o700, exist_ok=True)
         path.rename(target / path.name)
     if target.exists():
         print(f"Moved this machine's backups to {target}.")
 
 
-def init_repository(*, take_over: bool) -> bool:
-    """Return whether the folder is now a repository. If it is not, it may still take backups."""
+def init_repository(*, take_over: bool) -> None:
     done = attempt("parley", "backup", "init", *(["--take-over"] if take_over else []))
     if done.returncode != 0:
-        print(f"Warning: `parley backup init` failed: {done.stderr.strip().removeprefix('parley: ')}\n"
-              "Timers make hourly backups instead. Fix the cause, and run `parley-server setup` on this machine.")
-    else:
-        print(done.stderr, end="")
-    return done.returncode == 0
+        raise Failure(f"`parley backup init` failed: {done.stderr.strip().removeprefix('parley: ')}")
+    print(done.stderr, end="")
 
 
-def enable_backups(*, timers: bool) -> None:
-    wanted = [*(BACKUP_TIMERS if timers else []), CONTINUOUS_UNIT]
-    systemctl("enable", "--now", *wanted)
-    if not timers:
-        systemctl("disable", "--now", *BACKUP_TIMERS)
-        # No later run would clear a failure.
-        attempt("systemctl", "reset-failed", *BACKUP_SERVICES)
-
-
-def start_backups() -> bool:
-    """Make a backup for `setup`, and schedule the next ones even if that fails. Return whether they are continuous."""
-    run("systemctl", "stop", *BACKUP_UNITS, "parley-backup-revocations", "parley-backup-verify")
-    timers = False
+def start_backups() -> None:
+    """Make a backup for `setup`. The service starts even if that fails, because it keeps trying, and reports it."""
+    run("systemctl", "stop", BACKUP_UNIT)
     try:
         if lacks_mount():
             raise Failure(f"{backup_setting('DIR')} should be a network mount, but is not mounted. Mount it, or pass "
                           "--backup-dir to use a local folder.")
-        timers = not init_repository(take_over=bool(saved("rebuilding")))
-        systemctl("start", "parley-backup")
+        init_repository(take_over=bool(saved("rebuilding")))
+        run("parley", "backup")
     finally:
-        enable_backups(timers=timers)
-    return not timers
+        systemctl("enable", "--now", BACKUP_UNIT)
 
 
 def follow_backups(*, take_over: bool) -> None:
-    """Schedule the backups to the folder that `setup` chose on another machine.
-
-    That machine has prepared a shared folder, and runs the timers if they are needed. A local one is prepared here.
-    """
+    """Back up to the folder that `setup` chose on another machine, which has prepared it unless it is local."""
     folder = backup_setting("DIR")
     if folder.startswith("/"):
         Path(folder).mkdir(mode=0o700, parents=True, exist_ok=True)
-    timers = False
-    if lacks_mount():
-        print(f"Warning: {folder} should be a network mount. This machine makes no backups until it is mounted.")
-    elif not shares_destination():
-        timers = not init_repository(take_over=take_over)
-    enable_backups(timers=timers)
-    if timers:
-        systemctl("start", "--no-block", "parley-backup")
+    try:
+        if lacks_mount():
+            raise Failure(f"{folder} should be a network mount")
+        init_repository(take_over=take_over and not shares_destination())
+    except Failure as failure:
+        print(f"Warning: this machine makes no backups until that is corrected: {failure}")
+    systemctl("enable", "--now", BACKUP_UNIT)
     save({"backup-dir": folder})
-
-
-def prune(options: argparse.Namespace) -> None:
-    """The verification service applies PARLEY_BACKUP_KEEP itself. `parley` validates the file before it deletes."""
-    if backup_setting("MONTHS") and not backup_setting("KEEP") and backup_setting("DIR").startswith("/"):
-        show("env", f"PARLEY_CONFIG={ETC}/parley.ini", "parley", "backup", "forget", "--yes")

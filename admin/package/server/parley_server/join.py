@@ -208,7 +208,7 @@ def start_machine(cluster: Cluster) -> None:
         systemctl("enable", "--now", unit)
     floating = server["floating-address"]
     held_elsewhere = floating and not is_own_address(floating) and probe_port(floating, 443) == "open"
-    hold_floating_address(floating)
+    hold_floating_address(floating, server.get("router-id", ""))
     if held_elsewhere and wait_until(lambda: is_own_address(floating), ELECTION_SECONDS):
         print(f"Warning: this machine took {floating}, although another one had it. Check that the firewalls allow "
               "VRRP (IP protocol 112) and multicast between the machines.")

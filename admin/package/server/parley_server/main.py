@@ -7,7 +7,6 @@ from pathlib import Path
 
 from .agent import run_agent
 from .arguments import backup_folder, floating_address, host_name, machine_address, machine_count, single_word
-from .backups import prune
 from .challenges import share_challenge
 from .grow import grow
 from .join import join
@@ -45,8 +44,9 @@ def parse_arguments() -> argparse.Namespace:
     command.add_argument("--backup-dir", metavar="DIR", type=backup_folder,
                          help="Write backups to DIR, or to s3://BUCKET/NAME (default: /var/backups/parley)")
     source = command.add_mutually_exclusive_group()
-    source.add_argument("--restore", metavar="FOLDER",
-                        help="Start from the newest backup in FOLDER or s3://BUCKET/NAME, with its settings")
+    source.add_argument("--restore", metavar="FILE",
+                        help="Start from the newest backup, with its settings; FILE is a recovery file, a folder or "
+                        "s3://BUCKET/NAME")
     source.add_argument("--recover", action="store_true",
                         help="Continue with this machine's data after all other machines are lost for good")
     source.add_argument("--adopt", metavar="DIR", type=Path,
@@ -54,7 +54,7 @@ def parse_arguments() -> argparse.Namespace:
     command.add_argument("--revocations", choices=["none"],
                          help="Let --recover continue without the backups, if those are lost too")
     command.add_argument("--backup-key", metavar="FILE",
-                         help=f"Read the key for --restore from FILE (default: {BACKUP_KEY}, or a prompt)")
+                         help=f"Read the key or recovery file for a folder from FILE (default: {BACKUP_KEY}, or a prompt)")
     command.add_argument("--s3-endpoint", metavar="URL", type=single_word, help="Use the S3 server at URL")
     command.add_argument("--s3-region", metavar="NAME", type=single_word,
                          help="Set the bucket's region (default: us-east-1)")
@@ -86,8 +86,6 @@ def parse_arguments() -> argparse.Namespace:
     command.set_defaults(run=renew)
     command.add_argument("--force", action="store_true", help="Get a new HTTPS certificate and key even if not due")
 
-    commands.add_parser("prune", help="Delete old months of backups; parley-backup-verify.service runs this"
-                        ).set_defaults(run=prune)
     commands.add_parser("agent", help="Keep this machine's settings and certificates current; a service runs this"
                         ).set_defaults(run=run_agent, locked=False)
     # certbot runs this while another command holds the lock.

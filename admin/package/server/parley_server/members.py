@@ -6,7 +6,7 @@ import contextlib
 import secrets
 import time
 
-from .backups import BACKUP_SERVICES, BACKUP_UNITS
+from .backups import BACKUP_UNIT
 from .cluster import Cluster, Document, Status
 from .files import own_client, own_number, save, saved, scratch_folder, write
 from .floating import hold_floating_address
@@ -135,6 +135,5 @@ def drop_removed_machines(cluster: Cluster, machines: Document, status: Status, 
 def stop_machine() -> None:
     """Stop all services, and keep them from starting at the next boot. The agent may call this, so it goes last."""
     hold_floating_address("")
-    run("systemctl", "stop", *BACKUP_UNITS, *BACKUP_SERVICES)
-    for unit in *BACKUP_UNITS, *MACHINE_UNITS:
+    for unit in BACKUP_UNIT, *MACHINE_UNITS:
         systemctl("disable", "--now", unit)

@@ -5,8 +5,7 @@ from pathlib import Path
 
 from .certificates import certificates_of
 from .cluster import Cluster, LOCAL_NODE
-from .files import (change, content, daemon_settings, own_number, read, save, scratch_folder, value, values, write,
-                    write_content)
+from .files import change, content, own_number, read, save, scratch_folder, value, values, write, write_content
 from .https import https_settings
 from .network import with_port
 from .paths import AUTHORITY, CLUSTER_ID, DATA, ETC, MANUAL, SETTINGS, TRUSTED
@@ -93,10 +92,6 @@ def has_grown() -> bool:
     return values(ETC / "logd.ini", "client") != [LOCAL_NODE]
 
 
-def has_buckets() -> bool:
-    return any(values(path, "cold-bucket") or values(path, "s3") for path in daemon_settings())
-
-
 def start_node(restore: list[str]) -> None:
     systemctl("enable", "--now", "logd")
     if not has_data() and has_grown():
@@ -105,7 +100,7 @@ def start_node(restore: list[str]) -> None:
                       "nodes. If they have lost it too, add --restore and --machines.")
     if CLUSTER_ID.exists() and not has_data() and not restore:
         raise Failure(f"this machine was set up before, but {DATA} has no data. Mount its disk and restart logd, or "
-                      "add --restore FOLDER to restore a backup.")
+                      "add --restore FILE to restore a backup.")
     if CLUSTER_ID.exists() and read(CLUSTER_ID).strip() and has_data():
         if restore:
             print(f'{DATA} already has data, so nothing is restored. To replace that data, see "Restore a backup" in '
@@ -115,5 +110,5 @@ def start_node(restore: list[str]) -> None:
         # An empty file lets the next run resume the restore, and still keeps it from creating an empty cluster.
         if CLUSTER_ID.exists():
             write(CLUSTER_ID, "")
-        show("parley", "restore", *restore, *(["--objects", str(ETC)] if has_buckets() else []), "--nodes", LOCAL_NODE)
+        show("parley", "restore", *restore, "--nodes", LOCAL_NODE)
     run("parley", "cluster", "bootstrap", "--single-node", "--id-file", CLUSTER_ID)

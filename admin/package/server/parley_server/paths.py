@@ -12,6 +12,7 @@ CERTBOT = ETC / "certbot"
 WEB_CERTIFICATE = ETC / "web.pem"  # The chain and the key are in one file, so that they change together.
 BACKUP_KEY = ETC / "backup.key"
 BACKUP_SETTINGS = ETC / "backup.env"
+RECOVERY_FILE = ETC / "recovery.json"
 DEFAULT_BACKUPS = "/var/backups/parley"
 BACKUP_LOGIN = ETC / "backup.login"
 DATA = Path("/var/lib/parley")

@@ -1,34 +1,47 @@
 """Rebuilds a cluster on this machine, from a backup or from its own data."""
 import argparse
 import getpass
+import json
 import os
 import shutil
 import sys
 from pathlib import Path
 
-from .backups import BACKUP_SERVICES, BACKUP_UNITS, bucket_options, is_bucket, without
+from .backups import BACKUP_UNIT, bucket_options, is_bucket, without
 from .certificates import certificates_of, renew_internal_certificates
 from .cluster import Cluster, LOCAL_NODE, set_nodes
-from .files import (SETTINGS_HEADER, change, content, old_name, save, saved, set_aside, value, values, write,
+from .files import (SETTINGS_HEADER, change, content, old_name, read, save, saved, set_aside, value, values, write,
                     write_content)
 from .https import https_settings
 from .network import is_own_address, probe_port, without_port
 from .node import has_data, has_grown, set_identity
 from .paths import (AUTHORITY, BACKUP_KEY, BACKUP_SETTINGS, CLUSTER_ID, DATA, DEFAULT_BACKUPS, ETC, KEEPALIVED,
-                    SETTINGS, STATE, TRUSTED)
+                    RECOVERY_FILE, SETTINGS, STATE, TRUSTED)
 from .system import Failure, attempt, is_enabled, run, show, systemctl
+
+
+def read_recovery_file(path: Path) -> dict[str, str] | None:
+    """Return its members, with the content of each secret, or None for any other file. See log/FORMAT.md."""
+    try:
+        members = json.loads(read(path))
+        return {name.removesuffix("-hex"): bytes.fromhex(text).decode("latin-1") if name.endswith("-hex") else text
+                for name, text in members.items()} if members["parley-recovery"] == 1 and members["folder"] else None
+    except (ValueError, TypeError, KeyError):
+        return None
 
 
 def restore_key(options: argparse.Namespace, scratch: Path) -> Path:
     """Return the file with the backup's key. A key that may be mistyped is not installed before it has worked."""
     if options.backup_key:
         write_content(scratch / "key", Path(options.backup_key).read_bytes().decode("latin-1"))
+        if members := read_recovery_file(scratch / "key"):
+            write_content(scratch / "key", members.get("key", ""))
     elif BACKUP_KEY.exists():
         return BACKUP_KEY
     elif sys.stdin.isatty():
         write(scratch / "key", getpass.getpass("Paste the key of the backup (backup.key): ").strip() + "\n")
     else:
-        raise Failure(f"add --backup-key FILE, or copy the key of the backup to {BACKUP_KEY} first")
+        raise Failure(f"add --backup-key with the recovery file, or copy the key of the backup to {BACKUP_KEY} first")
     return scratch / "key"
 
 
@@ -56,9 +69,9 @@ def check_cluster_is_lost(folder: Path) -> None:
                           "continue without that node, run `systemctl disable --now logd chatd` on its machine.")
 
 
-def restore_settings(source: list[str], backup_dir: str | None = None, *, replaces_cluster: bool = False,
+def restore_settings(source: list[str], place: str, backup_dir: str | None = None, *,
                      has_floating_address: bool = False) -> None:
-    """Take the settings and secrets from a backup, if it has any."""
+    """Take the settings and secrets from the backup at `place`, if it has any."""
     draft = STATE / "restored-settings"
     shutil.rmtree(draft, ignore_errors=True)
     draft.mkdir(mode=0o700)
@@ -68,8 +81,7 @@ def restore_settings(source: list[str], backup_dir: str | None = None, *, replac
             print("Warning: the backup has no settings files, so this machine gets new ones. Check `parley config "
                   "get` afterward, and set what is missing, such as LDAP and email.")
             return
-        if replaces_cluster:
-            check_cluster_is_lost(draft)
+        check_cluster_is_lost(draft)
         if not (draft / SETTINGS.name).exists():
             # It was installed step by step, so the backup lacks the authority's key.
             for name in TRUSTED.name, *(f"{name}.pem" for name in certificates_of(1)):
@@ -77,7 +89,7 @@ def restore_settings(source: list[str], backup_dir: str | None = None, *, replac
             shutil.rmtree(draft / AUTHORITY.name, ignore_errors=True)
             change(draft / "logd.ini", {"dir": [str(DATA)], "client": []})
             write(draft / SETTINGS.name, SETTINGS_HEADER)
-        for path in CLUSTER_ID, KEEPALIVED:
+        for path in CLUSTER_ID, KEEPALIVED, RECOVERY_FILE:
             (draft / path.name).unlink(missing_ok=True)
         if (floating := value(draft / SETTINGS.name, "floating-address")) and not has_floating_address:
             print(f"The old cluster had a floating address. This one uses it only with --floating-address {floating}.")
@@ -86,14 +98,14 @@ def restore_settings(source: list[str], backup_dir: str | None = None, *, replac
             print("The backup is restored to this machine alone, which serves HTTPS itself.")
             change(draft / "chatd.ini", {"proxy": [], "tls-key": [], **https_settings()})
             make_standalone(draft)
-        if (draft / BACKUP_SETTINGS.name).exists():
-            previous = value(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_DIR")
-            if not backup_dir and previous not in ("", DEFAULT_BACKUPS):
+        previous = value(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_DIR")
+        # A restore from a copy proves nothing about the cluster that owns the original.
+        if previous not in ("", DEFAULT_BACKUPS) and previous.rstrip("/") != place.rstrip("/"):
+            if not backup_dir:
                 print(f"Warning: new backups go to this machine's disk, because the old server may still be using "
                       f"{previous}. They leave out S3 objects. To change that, run setup again with --backup-dir.")
                 if value(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_OBJECTS"):
                     change(draft / BACKUP_SETTINGS.name, {"PARLEY_BACKUP_OBJECTS": []})
-            # The old server may still be running and writing to its folder or bucket.
             change(draft / BACKUP_SETTINGS.name, {"PARLEY_BACKUP_DIR": [DEFAULT_BACKUPS]})
         # server.ini goes first, so that the next run accepts what an interrupted one left.
         for path in sorted(draft.iterdir(), key=lambda path: path.name != SETTINGS.name):
@@ -109,13 +121,17 @@ def restore_settings(source: list[str], backup_dir: str | None = None, *, replac
 
 def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
     """Return the arguments of `parley restore`."""
+    place = options.restore
+    if Path(place).is_file():
+        run("parley", "backup", "list", place)  # This explains what is wrong with a file.
+        place, options.backup_key = (read_recovery_file(Path(place)) or {})["folder"], options.restore
     key = restore_key(options, scratch)
     source = restore_source(options, key)
-    has_floating_address = options.floating_address not in (None, "none")
-    replaces_cluster = bool(options.machines) or has_floating_address  # Or it may be a test.
+    if place != options.restore and options.s3_login:
+        source += ["--s3-login", options.s3_login]
     if not CLUSTER_ID.exists():
-        restore_settings(source, options.backup_dir, replaces_cluster=replaces_cluster,
-                         has_floating_address=has_floating_address)
+        restore_settings(source, place, options.backup_dir,
+                         has_floating_address=options.floating_address not in (None, "none"))
         if not BACKUP_KEY.exists():
             write_content(BACKUP_KEY, content(key))
         save({"rebuilding": "yes"})
@@ -126,7 +142,7 @@ def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
         run("systemctl", "stop", "chatd", "logd")
         if has_grown():
             make_standalone(ETC)
-    return [*source, "--supersede"] if replaces_cluster else source
+    return source
 
 
 def undo_recovery() -> None:
@@ -141,7 +157,7 @@ def undo_recovery() -> None:
     set_nodes(saved("old-nodes").split(","))
     save({name: "" for name in ("rebuilding", "recovering-from", "moving-data", "old-nodes")})
     shutil.rmtree(old)
-    attempt("systemctl", "enable", "--now", "--no-block", "logd", "chatd", *filter(is_enabled, BACKUP_UNITS))
+    attempt("systemctl", "enable", "--now", "--no-block", "logd", "chatd", *filter(is_enabled, [BACKUP_UNIT]))
     print(f"The recovery could not start, so the data is back in {DATA}.")
 
 
@@ -158,7 +174,7 @@ def recover(revocations: str | None = None) -> None:
         save({"rebuilding": "yes", "recovering-from": str(old_name(DATA)), "moving-data": "yes",
               "old-nodes": value(ETC / "parley.ini", "nodes")})
     if saved("moving-data"):
-        run("systemctl", "stop", *BACKUP_UNITS, *BACKUP_SERVICES, "chatd")
+        run("systemctl", "stop", BACKUP_UNIT, "chatd")
         systemctl("disable", "--now", "logd")  # After a power cut, it must not start on half of its files.
         set_aside(DATA, Path(saved("recovering-from")))
         save({"moving-data": ""})

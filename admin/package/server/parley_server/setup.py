@@ -2,21 +2,22 @@
 import argparse
 import contextlib
 import json
-import os
 import shlex
 import socket
 from pathlib import Path
 
-from .backups import backup_setting, configure_backups, shares_destination, start_backups, warn_of_files_without_backup
+from .backups import (backup_setting, check_no_backups, configure_backups, shares_destination, start_backups,
+                      warn_of_files_without_backup)
 from .certificates import public_key, renew_internal_certificates
 from .cluster import Cluster, LOCAL_NODE, Status, has_agent, set_nodes
 from .files import change, content, require_setup, save, saved, scratch_folder, value, values, write, write_content
-from .floating import ADDRESS_UNIT, check_floating_address, hold_floating_address
+from .floating import (ADDRESS_UNIT, check_floating_address, check_name_stays_reachable, choose_router,
+                       hold_floating_address)
 from .https import LETS_ENCRYPT, READY_SECONDS, manages_https, renew_web_certificate, wait_for_https
 from .members import AGENT_UNIT, check_unmanaged, enroll, require_member
 from .network import check_name, check_ports, own_address, probe_port
 from .node import adoptable_number, check_unused, complete_settings, create_settings, has_data, set_identity, start_node
-from .paths import AUTHORITY, BACKUP_KEY, CLUSTER_ID, DATA, ETC, RELOAD_PENDING, TRUSTED, WEBROOT
+from .paths import AUTHORITY, CLUSTER_ID, ETC, RECOVERY_FILE, RELOAD_PENDING, TRUSTED, WEBROOT
 from .rebuild import prepare_restore, recover
 from .sharing import apply_settings, install_options, publish_options
 from .system import Failure, attempt, reload_if_pending, run, systemctl, wait_until
@@ -55,6 +56,10 @@ def check_setup(options: argparse.Namespace, host: str, floating: str) -> None:
     check_ports("chatd", *([80, 443] if manages_https() else []), 8101)
     check_ports("logd", 7001, 7101, 7201)
     check_floating_address(floating)
+    if options.floating_address:
+        check_name_stays_reachable(host, floating)
+    if not (options.restore or options.adopt or has_data() or CLUSTER_ID.exists()):
+        check_no_backups(options)
     if (options.machines or 1) > 1 and value(ETC / "logd.ini", "client") in ("", LOCAL_NODE):
         own_address(options.address, floating)
 
@@ -77,7 +82,7 @@ def start_cluster(options: argparse.Namespace) -> Status:
     # Otherwise, this run would undo what another machine has changed.
     if has_agent() and not saved("rebuilding") and (stored := cluster.get("server")):
         install_options(cluster, stored)
-        hold_floating_address(stored["floating-address"])
+        hold_floating_address(stored["floating-address"], stored.get("router-id", ""))
     configure_backups(options)
     if options.backup_dir or shares_destination():
         save({"backup-mount": backup_setting("DIR") if shares_destination() else ""})
@@ -105,7 +110,8 @@ def set_origin(host: str, obsolete: str = "") -> None:
 
 def start_https(options: argparse.Namespace, host: str) -> None:
     server, email = options.acme_server or saved("acme-server") or LETS_ENCRYPT, options.email or saved("email")
-    hold_floating_address((options.floating_address or saved("floating-address")).replace("none", ""))
+    address = (options.floating_address or saved("floating-address")).replace("none", "")
+    hold_floating_address(address, choose_router(address))
     if (floating := saved("floating-address")) and not wait_until(lambda: probe_port(floating, 443), READY_SECONDS):
         raise Failure(f"no machine has taken the address {floating}; see `journalctl -u {ADDRESS_UNIT}`")
     if manages_https():
@@ -156,9 +162,9 @@ def setup(options: argparse.Namespace) -> None:
     host = options.host or saved("host")
     systemctl("enable", "--now", "chatd")
     print("Parley is running.")
-    pace = "continuously" if start_backups() else "every hour"
+    start_backups()
     backups = backup_setting("DIR")
-    print(f"Backups go to {backups} {pace}, and are verified every night.")
+    print(f"Backups go to {backups} continuously, and are verified every night.")
     start_https(options, host)
     save({"rebuilding": ""})
     apply_settings()  # This records the settings with which chatd has started.
@@ -166,9 +172,9 @@ def setup(options: argparse.Namespace) -> None:
     print_tokens(options, status, host)
 
     warn_of_files_without_backup()
-    print(f"Copy {BACKUP_KEY} to a safe place now: you cannot restore a backup without it.")
-    if backups.startswith("/") and os.stat(backups).st_dev == DATA.stat().st_dev:
-        print(f"{backups} is on the same disk as the data, so copy it to another machine regularly.")
+    print(f"Copy {RECOVERY_FILE} to a safe place now: it has the place and the key of the backups.")
+    if not shares_destination():
+        print(f"Warning: {backups} is lost with this machine. Add --backup-dir with a bucket or a network mount.")
     invite = ["parley", "invite", "--admin", "--url", f"https://{host}"]
     if '"user"' in run("parley", "user", "list", "--limit", "1", "--json"):
         print(f"\nTo invite another administrator, run: {shlex.join(invite)}")

@@ -44,7 +44,7 @@ def publish_options(cluster: Cluster) -> None:
     files = {path.name: content(path) for path in SHARED_FILES}
     if is_clustered():  # A single machine may keep any backup.env until it invites others.
         check_shareable({"files": files})
-    options = {name: saved(name) for name in (*SHARED_OPTIONS, "floating-address")}
+    options = {name: saved(name) for name in (*SHARED_OPTIONS, "floating-address", "router-id")}
     cluster.update("server", lambda server: server.update(options, files=files, certificate=shareable_certificate()),
                    "changed the options of parley-server")
     save({f"digest-of-{name}": digest(text) for name, text in files.items()})

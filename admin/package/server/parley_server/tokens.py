@@ -24,7 +24,7 @@ from .network import own_address
 from .node import open_node
 from .paths import CONFIG_KEY, ETC, TRUSTED, WEB_CERTIFICATE
 from .sharing import check_shareable, digest, import_settings
-from .system import Failure, systemctl
+from .system import Failure
 
 TOKEN_PREFIX = "parley1-"
 TOKEN_SECONDS = 3600
@@ -137,7 +137,6 @@ def invite_machines(count: int, address: str | None) -> list[str]:
     set_nodes(status.nodes.values())
     if len(cluster.get("machines")["members"]) == 1:
         import_settings()  # Later, a local setting is a deliberate override.
-        systemctl("start", "--no-block", "parley-backup")  # A restore looks for survivors at the backup's addresses.
     expire_tokens(cluster, status)
     return [create_token(cluster, status).encode() for _ in range(count)]
 

@@ -1,0 +1,55 @@
+/* admin/backup/repository/ownership.c -- see ownership.h. */
+#include "admin/backup/repository/ownership.h"
+
+#include "admin/backup/series.h"
+#include "admin/cli/dates.h"
+#include "admin/cluster/backups/progress.h"
+#include "admin/cluster/bootstrap.h"
+#include "chatd/db/cluster.h"
+
+enum { STOP_MS = 3000 };
+
+void ownership_inherit(const struct backup_folder *folder, uint64_t predecessor)
+{
+    struct backup_folder root = *folder;
+    struct repository repository;
+    series_leave_month(&root);
+    int rv = repository_load(&root, &repository);
+    if (rv == 0 && repository.cluster != predecessor) return;
+    repository.cluster = client_cluster(folder->link->client);
+    if (rv == 0) rv = repository_save(&root, &repository);
+    if (rv == 0)
+        output_note("parley: the repository %s now belongs to the new cluster\n", root.path);
+    else
+        fprintf(stderr,
+                "parley: warning: to continue the backups in %s, run `parley backup init "
+                "--take-over` with permission to write there\n",
+                root.path);
+}
+
+int ownership_stop_if_lost(const struct backup_folder *folder, const struct repository *repository,
+                           unsigned nodes_count)
+{
+    char time[DATE_TEXT_BYTES];
+    struct cli_link *link = folder->link;
+    uint64_t cluster = client_cluster(link->client), successor = repository->cluster;
+    bool was_owned;
+    if (repository->id == 0 || successor == cluster || !identity_is_restored(successor)) return 0;
+    int rv = repository_was_owned(folder, &was_owned);
+    if (rv != 0 || !was_owned) return rv;
+    struct backup_progress *progress = task_alloc(link->task, sizeof(*progress));
+    (void)!backup_progress_read(link->task, repository->id, progress);
+    const json_t *notice = db_json(
+        link->task, json_pack("{s:o, s:o}", "superseded", json_sprintf("%016" PRIx64, cluster),
+                              "by", json_sprintf("%016" PRIx64, successor)));
+    /* One node is enough, because it tells its peers. The service repeats this after a failure. */
+    for (unsigned i = 0; i < nodes_count; i++)
+        (void)!form_send(link, i, notice, STOP_MS, &(const char *){NULL});
+    return cli_fail(EXIT_FAILED,
+                    "the repository %s belongs to another cluster (%016" PRIx64
+                    "), which has replaced this one, so the nodes stop. They keep their data. The "
+                    "new cluster lacks what they accepted after %s, which `parley log dump` can "
+                    "read",
+                    folder->path, successor,
+                    progress->time_ms != 0 ? date_text(progress->time_ms, time) : "the backup");
+}
