@@ -11,6 +11,8 @@
 #include "admin/backup/remote.h"
 #include "admin/backup/repository/recovery_file.h"
 #include "admin/cli/dates.h"
+#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
 #include "raft/program/drill.h"
@@ -86,6 +88,21 @@ void folder_warn(const char *path, int err, const char *consequence)
     fprintf(stderr, "parley: warning: %s: %s; %s\n", path, err_text(err), consequence);
 }
 
+/* If the `len` bytes of `text` are a recovery file, overwrite them with its key. Returns the length
+ * of the key, or else `len`. */
+static size_t unwrap_key(char *text, size_t len)
+{
+    char *copy = mem_copy(text, len);
+    struct slice clean = secret_clean(copy, len);
+    json_t *file = json_loadb(clean.data, clean.len, 0, NULL);
+    struct slice hex = json_member_slice(file, "key-hex");
+    if (json_object_get(file, RECOVERY_VERSION_KEY) != NULL)
+        len = hex_decode(hex, (uint8_t *)text, hex.len / 2) ? hex.len / 2 : 0;
+    json_decref(file);
+    free(copy);
+    return len;
+}
+
 static int key_read(const char *path, struct sealed_key *out)
 {
     static char bytes[SECRET_BYTES_MAX];
@@ -93,7 +110,7 @@ static int key_read(const char *path, struct sealed_key *out)
     struct sealed_key older;
     if (!small_file_read(path, bytes, sizeof(bytes), &secret))
         return cli_fail(EXIT_USAGE, "cannot read the key file %s", path);
-    secret.len = recovery_file_key(bytes, secret.len);
+    secret.len = unwrap_key(bytes, secret.len);
     if (sealed_key_make(secret_trim(secret), &older) == 0) {
         secret = secret_clean(bytes, secret.len);
         secret_warn_of_spaces(path, secret);

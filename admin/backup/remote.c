@@ -191,6 +191,8 @@ static int object_size(struct remote *remote, struct slice key, uint64_t *bytes)
     const json_t *known = json_object_getn(remote->sizes, key.data, key.len);
     struct size_search search = {key, (uint64_t)json_integer_value(known), known != NULL};
     int err = search.found ? 0 : s3_list(&remote->s3, key, size_listed, &search);
+    if (known == NULL && search.found && json_object_size(remote->sizes) < SIZES_MAX)
+        json_object_setn_new(remote->sizes, key.data, key.len, json_of_uint(search.bytes));
     *bytes = search.bytes;
     return err == 0 && !search.found ? ERR_NOT_FOUND : err;
 }

@@ -42,7 +42,7 @@ script_test(quickstart_test process build:all)
 set_property(TEST quickstart_test PROPERTY RESOURCE_LOCK release_tree) # It runs Ninja there.
 script_test(readme_test process release)
 
-foreach(folder cli certs config users cluster data cold import backup disaster chat_restore log dev ldap namespaces
-    bench package container)
+foreach(folder cli certs config users cluster data cold import backup restore disaster chat_restore log dev ldap
+    namespaces bench package container)
   add_subdirectory(${folder})
 endforeach()

@@ -15,8 +15,6 @@
 #include "raft/program/settings.h"
 #include "raft/program/small_file.h"
 
-#define VERSION_KEY "parley-recovery"
-
 enum { VERSION = 1, SECRET_BYTES_MAX = 16 * 1024 };
 
 static bool names_file(const struct command_option *option)
@@ -31,7 +29,7 @@ static const char *key_of(struct task *task, const struct command_option *option
 
 int recovery_file_write(struct task *task, const char *place, const struct folder_options *options)
 {
-    json_t *file = db_json(task, json_pack("{s:i, s:o}", VERSION_KEY, VERSION, "folder",
+    json_t *file = db_json(task, json_pack("{s:i, s:o}", RECOVERY_VERSION_KEY, VERSION, "folder",
                                            json_of_text(slice_str(place))));
     for (const struct command_option *option = FOLDER_OPTIONS; option->name != NULL; option++) {
         const char *path = *(const char *const *)((const char *)options + option->offset);
@@ -57,7 +55,7 @@ int recovery_file_write(struct task *task, const char *place, const struct folde
 
 static bool is_valid(const json_t *file)
 {
-    return json_integer_value(json_object_get(file, VERSION_KEY)) == VERSION &&
+    return json_integer_value(json_object_get(file, RECOVERY_VERSION_KEY)) == VERSION &&
            json_member_slice(file, "folder").len > 0;
 }
 
@@ -91,16 +89,4 @@ int recovery_file_open(struct task *task, const char **name, struct folder_optio
                         *name);
     *name = json_member_text(file, "folder");
     return 0;
-}
-
-size_t recovery_file_key(char *text, size_t len)
-{
-    char *copy = mem_copy(text, len);
-    struct slice clean = secret_clean(copy, len);
-    json_t *file = json_loadb(clean.data, clean.len, 0, NULL);
-    struct slice hex = json_member_slice(file, "key-hex");
-    if (is_valid(file)) len = hex_decode(hex, (uint8_t *)text, hex.len / 2) ? hex.len / 2 : 0;
-    json_decref(file);
-    free(copy);
-    return len;
 }

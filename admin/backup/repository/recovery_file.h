@@ -9,6 +9,7 @@
 #include "admin/backup/folder.h"
 
 #define RECOVERY_FILE "recovery.json"
+#define RECOVERY_VERSION_KEY "parley-recovery"
 
 /* Write RECOVERY_FILE in this machine's configuration folder. */
 MUST_CHECK int recovery_file_write(struct task *task, const char *place,
@@ -16,8 +17,5 @@ MUST_CHECK int recovery_file_write(struct task *task, const char *place,
 /* If *name is a file, replace it with the place that the file names, and fill in `options`. */
 MUST_CHECK int recovery_file_open(struct task *task, const char **name,
                                   struct folder_options *options);
-/* If the `len` bytes of `text` are a recovery file, overwrite them with its key. Returns the length
- * of the key, or else `len`. */
-size_t recovery_file_key(char *text, size_t len);
 
 #endif /* ADMIN_BACKUP_REPOSITORY_RECOVERY_FILE_H_ */

@@ -2,6 +2,7 @@
 #include "admin/backup/repository/successor.h"
 
 #include "admin/backup/repository/repository.h"
+#include "admin/backup/revocations.h"
 #include "admin/backup/scheduled.h"
 
 #define SUFFIX ".successor"
@@ -61,7 +62,14 @@ static int open_next(struct cli_link *link, const char *place, struct backup_fol
     output_note("parley: the backups have moved to %s, which has the later revocations\n", place);
     int rv = series_find(&scheduled, link, place, 0, out);
     if (rv == 0 && !repository_exists(out)) rv = cli_fail(EXIT_FAILED, "%s is gone", place);
-    return rv;
+    if (rv == 0) rv = series_enter_revocations(out);
+    if (rv != 0) return rv;
+    struct revocations revocations = {0};
+    int err = revocations_read(out, &revocations);
+    revocations_free(&revocations);
+    return err == 0 || err == ERR_NOT_FOUND || folder_is_damage(out, err)
+               ? 0
+               : folder_fail(out, out->path, err);
 }
 
 int successor_find(const struct backup_folder *folder, struct backup_folder *out, bool *found)
@@ -73,11 +81,11 @@ int successor_find(const struct backup_folder *folder, struct backup_folder *out
         struct backup_folder next;
         rv = open_next(folder->link, place, &next);
         if (rv == 0) rv = read_pointer(&next, &place);
-        bool has_backups = rv == 0 && next.path[next.root_len] != '\0';
-        if (has_backups && *found) folder_close(out);
-        if (has_backups) *out = next;
-        if (!has_backups) folder_close(&next);
-        *found |= has_backups;
+        bool is_used = rv == 0 && next.path[next.root_len] != '\0';
+        if (is_used && *found) folder_close(out);
+        if (is_used) *out = next;
+        if (!is_used) folder_close(&next);
+        *found |= is_used;
     }
     if (rv == 0) return 0;
     return cli_fail(EXIT_FAILED,

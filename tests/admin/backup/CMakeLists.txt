@@ -6,15 +6,10 @@ parley_fuzz(inventory_fuzz parley_log 60000
   inventory_fuzz.c)
 kit_tests(backup_objects_test continuous_test backup_schedule_test repository_head_test)
 script_test(quickstart_restore_test process release)
-kit_tests(backup_test backup_damage_test backup_s3_test backup_strict_s3_test recover_test rollback_test
-  salvage_test series_test)
-kit_tests(backup_manual_test cut_test encrypted_copies_test repository_test restore_layout_test)
-kit_test(superseded_test process superseded_test NEEDS logd)
-kit_tests(adopted_bot_test expired_revocations_test narrowed_access_test second_restore_test)
-kit_test_per_class(restore process repartition_test)
-kit_test(drill_test process drill_test NEEDS sanitized)
+kit_tests(backup_test backup_damage_test backup_s3_test backup_strict_s3_test rollback_test series_test)
+kit_tests(backup_manual_test cut_test encrypted_copies_test repository_test)
+kit_tests(adopted_bot_test expired_revocations_test narrowed_access_test)
 web_tests(process release restore)
 
 kit_test(backup_damage_soak soak backup_damage_test)
-kit_test(restore_large_soak soak repartition_test Large)
 kit_test(seaweedfs_soak soak seaweedfs_test NEEDS chatd)

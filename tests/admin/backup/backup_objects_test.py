@@ -46,7 +46,7 @@ class Objects(WithBuckets):
             self.parley("backup", "backups", "--monthly", "--quick", *KEY).want("backup", 0, f"out {count} uploads")
         self.forget()
         self.assertEqual(len(list(Path("backups").glob("*/*.omitted"))), 1)
-        for result in self.verify(), self.parley("status"), self.restore("backups", *KEY):
+        for result in self.verify(), self.parley("status"), self.restore("backups", *KEY, "--salvage"):
             self.assertIn("leaves out 3 uploads", result.out)
 
     def test_one_chat_is_restored_from_the_copies(self):

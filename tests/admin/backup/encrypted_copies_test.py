@@ -59,8 +59,8 @@ class Copies(OneNodeCase):
 
     def test_the_temporary_file_of_a_chat_restore_is_encrypted(self):
         chat = self.alice.ask("chat.new", key="party", title="Party")["c"]
-        file = self.alice.upload(chat, "large", TEXT.encode() * 3_000_000)  # It exceeds SQLite's cache.
-        self.alice.send(chat, "a file", media=[{"id": file}])
+        for _ in range(800):  # Together they exceed SQLite's cache.
+            self.alice.send(chat, TEXT * 2500)
         cli("backup", "backups", *self.key).ok()
         run("strace", "-f", "-o", "trace", "-e", "trace=pwrite64", "-s", 100,
             self.cluster.build / "parley", "chat", "restore", "backups", chat, *self.key).ok()

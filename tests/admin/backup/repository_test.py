@@ -170,7 +170,7 @@ class Repository(MonthlyCase):
             self.parley("restore", "saved.txt", "--dry-run").want(cause, 2, cause)
         Path("saved.txt").write_text(text, "utf-8-sig", newline="\r\n")
         for name, content in store.objects.items():
-            (path := Path("copy", name.partition("/a/")[2])).parent.mkdir(parents=True, exist_ok=True)
+            (path := Path("copy", name.partition("a/")[2])).parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(content)
         self.parley("backup", "verify", "copy", "--key", "saved.txt").want("it is also the key of a copy", 0, "intact")
         self.restore("saved.txt")

@@ -116,7 +116,7 @@ class ChatRestore(MonthlyCase):
         self.bob.send(self.chat, "edited out", k="edit", re=seq)
         for text in "abc":
             self.alice.send(self.chat, text)
-        self.run_restore(self.chat, "--until", "2099-01-01", "--dry-run").want(
+        self.run_restore(self.chat, "--until", "0s", "--dry-run").want(
             "a chat that still exists", 0, "left out: 3 messages and 1 other event", "edited out")
         self.alice.do("chat.delete", c=self.chat)
         result = self.restored(self.chat)
@@ -199,7 +199,7 @@ class ChatRestore(MonthlyCase):
         until(lambda: len(hits(self.alice, "old") or []) == 5)
         self.assertNotIn("cy", self.roles(copy))
         self.assertEqual(cli("org", "retention", "--days", 2, "--dry-run", "--json").json["records"], 0)
-        self.assertEqual(self.restored(chat, "--until", "2100-01-01", "--dry-run")["expired_events"], 5)
+        self.assertEqual(self.restored(chat, "--until", "0s", "--dry-run")["expired_events"], 5)
         self.expire(copy, 5, "retention", copy, "--yes", "--days", 3)
 
     def test_a_direct_chat_becomes_read_only_and_an_expired_deletion_holds(self):

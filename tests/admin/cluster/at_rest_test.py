@@ -233,10 +233,12 @@ class AtRest(unittest.TestCase):
         self.recover(key, wrong)
 
     def restore_under_another_key(self, key, user):
-        helper("backup", WORK / "backup")
+        backup_key = WORK / "backup.key"
+        backup_key.write_text("0123456789abcdef" * 4)
+        helper("backup", WORK / "backup", "--key", backup_key)
         stop_dev()
         key.unlink()
-        start("--encrypt-at-rest", "--restore", WORK / "backup")
+        start("--encrypt-at-rest", "--restore", WORK / "backup", "--key", backup_key)
         until(lambda: user.ask("find", q=TEXT)["hits"])
         self.assertEqual(readable(DATA, "logd-*/**/*") | readable(INDEX), set())
 

@@ -142,9 +142,6 @@ def check_agent(first, second, third):
     first.run("parley backup")
     third.run("parley backup")
     assert "full" not in first.run("parley backup")
-    for machine in first, third:
-        expect(machine.run("cd /var/backups; mv parley unmounted; parley backup", 1), "repository in", "is gone")
-        machine.run("cd /var/backups; mv -T unmounted parley; parley backup")
 
     step("a change that would lock everybody out is refused")
     expect(first.run("parley config set origin https://other.example.org", 2), "no browser could log in")

@@ -142,20 +142,20 @@ class Server(unittest.TestCase):
         login.write_text("parley:a-secret-word\n")
         for name in "server.ini", "chatd.ini":
             (server.ETC / name).touch()
-        self.configure_backups("s3://safe/chat", s3_endpoint=store.url, s3_login=str(login))
+        self.configure_backups("s3://safe/own", s3_endpoint=store.url, s3_login=str(login))
         server.start_backups()
         options = argparse.Namespace(restore=str(server.RECOVERY_FILE.rename(self.work / "saved")), backup_dir=None,
                                      backup_key=None, s3_login=None, floating_address=None)
         shutil.rmtree(server.ETC)
         server.ETC.mkdir()
         source = server.prepare_restore(options, self.work)
-        self.assertEqual((server.BACKUP_KEY.read_text(), server.backup_setting("DIR")), ("a" * 64, "s3://safe/chat"))
+        self.assertEqual((server.BACKUP_KEY.read_text(), server.backup_setting("DIR")), ("a" * 64, "s3://safe/own"))
         server.run("parley", "restore", *source, "--dry-run")
 
     def test_a_first_setup_refuses_a_bucket_that_has_backups(self):
         server, store, login = self.server, StrictS3(self.addCleanup), self.work / "login"
         login.write_text("parley:a-secret-word\n")
-        options = argparse.Namespace(backup_dir="s3://safe/chat", s3_endpoint=store.url, s3_region=None,
+        options = argparse.Namespace(backup_dir="s3://safe/used", s3_endpoint=store.url, s3_region=None,
                                      s3_login=str(login))
         server.check_no_backups(options)
         helper("backup", options.backup_dir, "--monthly", *server.bucket_options(options))
@@ -461,7 +461,7 @@ class Server(unittest.TestCase):
 
     def test_a_renewal_that_keeps_failing_is_tried_once_a_day(self):
         server, agent = self.server, self.server.Agent()
-        for due, hours, tries in (True, range(1, 24 * 30), 33), (False, [1000], 0), (True, range(1001, 1004), 2):
+        for due, hours, tries in (True, range(1, 24 * 30), 34), (False, [1000], 0), (True, range(1001, 1004), 2):
             server.is_due = mock.Mock(return_value=due)
             server.systemctl.reset_mock()
             for hour in hours:

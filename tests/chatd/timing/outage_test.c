@@ -148,10 +148,6 @@ static void lose_majority(void)
     expect_email("`parley-server join --replace 3`");
     cr_expect_null(strstr((char *)mailbox.heard.data, "invalid"), "the cause is the connection");
     expect_status("node_down", true);
-    cr_expect_not_null(strstr(output, "\"name\":\"alerts\""));
-    cluster_advance(2 * MINUTE);
-    expect_status("node_down", true);
-    cr_expect_null(strstr(output, "\"name\":\"alerts\""), "an alert has been delivered");
     cluster_kill(&cluster, "logd", 2, SIGKILL);
 }
 
@@ -476,6 +472,18 @@ Test(outage, the_saved_addresses_are_deleted_when_email_is_turned_off)
     json_t *saved = json_load_file(path, 0, NULL);
     cr_expect(saved != NULL && json_object_size(saved) == 0);
     json_decref(saved);
+}
+
+Test(outage, alerts_count_as_tested_once_one_was_delivered)
+{
+    set_up(1, 1);
+    MUST("status");
+    cr_expect_not_null(strstr(output, "alerts untested"), "%s", output);
+    deactivate_webhook_owner();
+    expect_email("is suspended");
+    cluster_advance(2 * MINUTE);
+    MUST("status");
+    cr_expect_null(strstr(output, "alerts untested"), "%s", output);
 }
 
 Test(outage, status_tells_failed_front_ends_from_stopped_ones)

@@ -111,7 +111,8 @@ def check_name_stays_reachable(host: str, address: str) -> None:
     current, found = saved("floating-address"), {str(one[4][0]) for one in socket.getaddrinfo(host, None)}
     if current and current != address and found == {current}:
         raise Failure(f"nothing was changed: {host} points only to {current}, so users could not connect without that "
-                      f"address. Add {address or 'the address of a machine or load balancer'} to its DNS records first.")
+                      f"address. Add {address or 'the address of a machine or load balancer'} to its DNS records "
+                      "first.")
 
 
 def check_floating_address(address: str) -> None:

@@ -54,7 +54,8 @@ def parse_arguments() -> argparse.Namespace:
     command.add_argument("--revocations", choices=["none"],
                          help="Let --recover continue without the backups, if those are lost too")
     command.add_argument("--backup-key", metavar="FILE",
-                         help=f"Read the key or recovery file for a folder from FILE (default: {BACKUP_KEY}, or a prompt)")
+                         help=f"Read the key or recovery file for a folder from FILE "
+                              f"(default: {BACKUP_KEY}, or a prompt)")
     command.add_argument("--s3-endpoint", metavar="URL", type=single_word, help="Use the S3 server at URL")
     command.add_argument("--s3-region", metavar="NAME", type=single_word,
                          help="Set the bucket's region (default: us-east-1)")

@@ -53,7 +53,7 @@ class Superseded(ClusterCase):
 
     def recover_and_return(self) -> str:
         self.empty_first_node("first")
-        cli("cluster", "recover", "first", "--nodes", at(1)).want("a majority still works", 1, "2 of its 3 nodes respond")
+        cli("cluster", "recover", "first", "--nodes", at(1)).want("a majority works", 1, "2 of its 3 nodes respond")
         self.cluster.kill(2, 3)
         self.start(4, 5)
         new = cli("cluster", "recover", "first", "--json", "--nodes", at(1, 4, 5)).ok().json["cluster"]
