@@ -85,7 +85,8 @@ export class Model {
     }
 
     receive(link, { i, ...request }) {
-        const [[op, fields]] = Object.entries(request);
+        const [[op, fields] = []] = Object.entries(request);
+        if (!op) return; // A keepalive.
         if (this.trouble(0.01)) {
             link.drop();
             return;

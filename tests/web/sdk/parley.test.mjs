@@ -34,7 +34,8 @@ class Socket {
 
     send(text) {
         const { i, ...request } = JSON.parse(text);
-        const [[op, fields]] = Object.entries(request);
+        const [[op, fields] = []] = Object.entries(request);
+        if (!op) return; // A keepalive.
         asked.push([op, fields]);
         if (i === undefined) return;
         try {
