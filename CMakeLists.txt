@@ -1,5 +1,11 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(parley VERSION 0.6.0 LANGUAGES C)
+
+if((CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16) OR
+   (CMAKE_C_COMPILER_ID STREQUAL Clang AND CMAKE_C_COMPILER_VERSION VERSION_LESS 22))
+  message(FATAL_ERROR "Parley needs GCC 16 or Clang 22, but ${CMAKE_C_COMPILER} is version "
+    "${CMAKE_C_COMPILER_VERSION}. Set CC to a newer compiler, and delete ${PROJECT_BINARY_DIR}/CMakeCache.txt.")
+endif()
 
 set(SANITIZE "" CACHE STRING "Sanitizers to build with: empty, address,undefined or thread")
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
@@ -8,7 +14,7 @@ endif()
 
 # admin/quickstart's build type compiles in a fraction of the time of a release build. It has
 # no warnings, because the compiler finds different ones at each optimization level.
-# At -Og, GCC 14 fails on the forced inlining in xxHash 0.8.3.
+# At -Og, GCC fails on the forced inlining in xxHash 0.8.3.
 set(CMAKE_C_FLAGS_QUICK "-Og -DNDEBUG -DXXH_NO_INLINE_HINTS=1 -w -pipe")
 
 # Release builds are hardened. A project that includes this one chooses its own flags.
@@ -24,9 +30,9 @@ if(PROJECT_IS_TOP_LEVEL)
   endif()
 endif()
 
-set(CMAKE_C_STANDARD 11)
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
-set(CMAKE_C_EXTENSIONS ON) # uv.h does not compile under strict c11.
+set(CMAKE_C_EXTENSIONS ON) # uv.h does not compile under strict C23.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
@@ -59,7 +65,7 @@ set_target_properties(parley::libraft PROPERTIES
 cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID)
 string(JOIN " " system ${system} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_C_COMPILER_ID} ${CMAKE_C_COMPILER_VERSION})
 set(tested OFF)
-if(PROJECT_IS_TOP_LEVEL AND system MATCHES "^debian (12 x86_64 (GNU 12|Clang 14)|13 x86_64 (GNU 14|Clang 19))")
+if(PROJECT_IS_TOP_LEVEL AND system MATCHES "^debian 12 x86_64 (GNU 16|Clang 22)")
   set(tested ON)
 endif()
 option(PARLEY_WERROR "Treat compiler warnings as errors" ${tested})
@@ -76,8 +82,8 @@ target_compile_options(parley_flags INTERFACE
   $<$<BOOL:${PARLEY_WERROR}>:-Werror>
   -fno-omit-frame-pointer
   -iquote ${PROJECT_SOURCE_DIR})
-# Our integer constants are enumerators, and Debian 13's clang warns about arithmetic with them.
-if(CMAKE_C_COMPILER_ID MATCHES Clang AND CMAKE_C_COMPILER_VERSION VERSION_GREATER_EQUAL 15)
+# Our integer constants are enumerators, and Clang warns about arithmetic with them.
+if(CMAKE_C_COMPILER_ID MATCHES Clang)
   target_compile_options(parley_flags INTERFACE -Wno-enum-enum-conversion -Wno-enum-float-conversion)
 endif()
 target_compile_definitions(parley_flags INTERFACE

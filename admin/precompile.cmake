@@ -41,7 +41,7 @@ foreach(header IN LISTS PRECOMPILED)
   set(wrapper ${wrappers}/${header}.h)
   file(CONFIGURE OUTPUT ${wrapper} CONTENT "#include \"${header}\"\n")
   add_custom_command(OUTPUT ${wrapper}.gch
-    COMMAND ${CMAKE_C_COMPILER} ${flags} -std=gnu11 -D_GNU_SOURCE -iquote ${PROJECT_SOURCE_DIR}
+    COMMAND ${CMAKE_C_COMPILER} ${flags} -std=gnu23 -D_GNU_SOURCE -iquote ${PROJECT_SOURCE_DIR}
       -MD -MF ${wrapper}.d -MQ ${wrapper}.gch ${wrapper}
     DEPFILE ${wrapper}.d
     VERBATIM)

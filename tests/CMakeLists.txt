@@ -14,9 +14,6 @@ foreach(target parley_chat parley_status parley parley_rig parley-jepsen)
   target_compile_options(${target} PRIVATE -O0)
 endforeach()
 
-# Preloads the APIs that the JavaScript tests need and that Node 18 (Debian 12) lacks.
-set(NODE_18 --import=${CMAKE_CURRENT_SOURCE_DIR}/web/lib/node18.mjs)
-
 foreach(folder lib log raft web chatd admin jepsen model fairness bench/office limits search robustness compat upgrade docs fuzz soak)
   add_subdirectory(${folder})
 endforeach()

@@ -8,7 +8,7 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-static const uint8_t magic[8] = "parlrevo";
+[[gnu::nonstring]] static const uint8_t magic[8] = "parlrevo";
 
 enum { VERSION_FIRST = 1, VERSION_POLICIES = 2 };
 

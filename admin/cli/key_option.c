@@ -25,7 +25,9 @@ const struct command_option KEY_OPTIONS[] = {
 static int merge(struct data_keys *all, const struct data_keys *one)
 {
     size_t len = strlen(all->path);
-    snprintf(all->path + len, sizeof(all->path) - len, "%s%s", len == 0 ? "" : " or ", one->path);
+    /* Only messages show this list, so it may be cut short. */
+    CHECK(snprintf(all->path + len, sizeof(all->path) - len, "%s%s", len == 0 ? "" : " or ",
+                   one->path) >= 0);
     if (all->current == KEY_ID_PLAIN) all->current = one->current;
     for (const struct data_key *key = one->keys; key < one->keys + one->count; key++) {
         if (data_keys_find(all, key->id) != NULL) continue;

@@ -1,16 +1,12 @@
 /* node.js -- the library as Node loads it: with stores in files, and encryption. */
-import { webcrypto } from 'node:crypto';
-
 import { Parley } from './parley.js';
 import { Store } from './storage/store.js';
 
 export * from './index.js';
 export { file } from './storage/file.js';
 
-globalThis.crypto ??= webcrypto; // Node 18 has no such global.
-
 const ENGINE = './encryption/node_engine.js';
-const PACKAGES = '@matrix-org/matrix-sdk-crypto-wasm@18.9.0 fake-indexeddb@6.2.9';
+const PACKAGES = '@matrix-org/matrix-sdk-crypto-wasm@19.3.1 fake-indexeddb@6.2.9';
 
 async function importEngine() {
     try {

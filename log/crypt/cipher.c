@@ -16,7 +16,7 @@
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
 
-static const char magic[8] = "parlseal";
+[[gnu::nonstring]] static const char magic[8] = "parlseal";
 
 enum {
     VERSION = 2, /* Version 1 of this header is used by backup files (log/store/sealed.h). */

@@ -12,7 +12,7 @@
 #include "log/base/pack.h"
 #include "log/store/run_stream.h"
 
-static const uint8_t list_magic[8] = "parlback", rows_magic[8] = "parlrows";
+[[gnu::nonstring]] static const uint8_t list_magic[8] = "parlback", rows_magic[8] = "parlrows";
 
 enum {
     VERSION = 1,

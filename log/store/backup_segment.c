@@ -10,7 +10,7 @@
 #include "log/base/pack.h"
 #include "log/store/run_stream.h"
 
-static const uint8_t MAGIC[8] = "parlsegm";
+[[gnu::nonstring]] static const uint8_t MAGIC[8] = "parlsegm";
 
 enum {
     VERSION = 1,

@@ -13,7 +13,7 @@ enum {
     MANIFEST_BYTES_MAX = 256 + STORE_CONFIGURATION_BYTES_MAX + RUNS_MAX * MANIFEST_RUN_BYTES_MAX,
 };
 
-static const uint8_t manifest_magic[8] = "parlyman";
+[[gnu::nonstring]] static const uint8_t manifest_magic[8] = "parlyman";
 
 void facts_encode(const struct store_facts *facts, struct buf *out)
 {

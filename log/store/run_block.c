@@ -4,8 +4,8 @@
 #include "log/base/mutant.h"
 #include "log/base/pack.h"
 
-static const uint8_t head_magic[8] = "parlyrun";
-static const uint8_t tail_magic[8] = "nurylrap";
+[[gnu::nonstring]] static const uint8_t head_magic[8] = "parlyrun";
+[[gnu::nonstring]] static const uint8_t tail_magic[8] = "nurylrap";
 
 /* ---- frames ---- */
 

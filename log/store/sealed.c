@@ -12,7 +12,7 @@
 #include "log/base/pack.h"
 #include "log/base/sha.h"
 
-static const uint8_t magic[8] = "parlseal";
+[[gnu::nonstring]] static const uint8_t magic[8] = "parlseal";
 
 enum {
     VERSION = 1,

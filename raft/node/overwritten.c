@@ -15,7 +15,8 @@
 
 enum { PATH_BYTES = 4096, FRAME_ENTRY = 1 };
 
-static const char head[12] = "parlyovw\1\0\0\0"; /* The magic and the format version. */
+[[gnu::nonstring]] static const char head[12] =
+    "parlyovw\1\0\0\0"; /* The magic and the format version. */
 
 struct overwritten {
     struct env *env;

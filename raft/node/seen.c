@@ -14,7 +14,7 @@
 enum { SLOTS = 2, SLOT_BYTES = 4096, FILE_VERSION = 1, PATH_BYTES = 4096 };
 enum { FENCE_AT = SLOT_BYTES - 24 }; /* Two values and a checksum end the slot. */
 
-static const char magic[8] = "parlseen";
+[[gnu::nonstring]] static const char magic[8] = "parlseen";
 
 struct seen {
     struct env *env;

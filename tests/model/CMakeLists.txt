@@ -1,7 +1,7 @@
 # tests/model/: random operations against a real cluster, compared with a reference model.
 # It runs the release build, because ASan does not work with the preloaded libfaketime.
 function(model_test name stage)
-  parley_add_test(${name} ${stage} COMMAND ${NODE} ${NODE_18} ${ARGN}
+  parley_add_test(${name} ${stage} COMMAND ${NODE} ${ARGN}
     DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
     ENV PARLEY=${CMAKE_SOURCE_DIR}/build/parley
     NEEDS release test_packages)

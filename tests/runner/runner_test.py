@@ -42,7 +42,7 @@ class Cases(unittest.TestCase):
 unittest.main(verbosity=2)
 """,
 }
-PREAMBLE = f"""cmake_minimum_required(VERSION 3.25)
+PREAMBLE = f"""cmake_minimum_required(VERSION 4.4)
 project(tiny C)
 enable_testing()
 include(tests/register.cmake)

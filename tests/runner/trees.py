@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 # Ninja already keeps the cores busy, so the linker's threads would only add overhead.
-CLANG = ["-DCMAKE_C_COMPILER=clang", "-DCMAKE_BUILD_TYPE=None",
+CLANG = ["-DCMAKE_C_COMPILER=clang-22", "-DCMAKE_BUILD_TYPE=None",
          "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold -no-pie -Wl,--no-threads,--no-fork,--build-id=none",
          "-DCMAKE_C_FLAGS=-O1 -gline-tables-only -fdebug-compilation-dir=."]
 OPTIONS = {

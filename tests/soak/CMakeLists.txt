@@ -72,7 +72,7 @@ soak(transport_chaos soak "PARLEY_CHAOS_SEED=$seed PARLEY_CHAOS_CLIENTS=10000 ./
 soak(slack soak-compute "./slack_test -j1 && CONVERT=./convert_lines ROUNDS=10000 \
   ${NODE} ${tests}/chatd/slack/property.test.mjs" slack_test convert_lines)
 soak(connections soak-system "PROGRAMS=${PROJECT_SOURCE_DIR}/build ${tests}/bench/connections" release)
-soak(web_losses soak-compute "SEED=$seed SEEDS=$((seed + 499)) ${NODE} ${NODE_18} --test --test-reporter=tap ${tests}/web/sdk/losses.test.mjs" web test_packages)
+soak(web_losses soak-compute "SEED=$seed SEEDS=$((seed + 499)) ${NODE} --test --test-reporter=tap ${tests}/web/sdk/losses.test.mjs" web test_packages)
 
 get_property(fuzz_targets GLOBAL PROPERTY PARLEY_FUZZ_TARGETS)
 foreach(name IN LISTS fuzz_targets)

@@ -11,7 +11,7 @@ add_dependencies(test_packages unit_packages)
 
 # The seed is for Math.random, which the client uses for jitter.
 parley_add_test(web_logic_test unit NEEDS web unit_packages
-  COMMAND ${NODE} ${NODE_18} --random-seed=1 --test --test-reporter=tap
+  COMMAND ${NODE} --random-seed=1 --test --test-reporter=tap
     app/links.test.mjs
     calls/calls.test.mjs
     calls/meeting.test.mjs
@@ -57,7 +57,7 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     timers/recurrence.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(web_build_test compute NEEDS build:web
-  COMMAND ${NODE} ${NODE_18} --test --test-reporter=tap app/build.test.mjs
+  COMMAND ${NODE} --test --test-reporter=tap app/build.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(audit_text_test unit NEEDS web
   COMMAND ${NODE} --test --test-reporter=tap admin/audit_text.test.mjs
@@ -87,11 +87,8 @@ parley_add_test(web_types_test lint COMMAND ${CMAKE_SOURCE_DIR}/tests/style/chec
 function(web_test name stage file programs)
   set(tree_release ${CMAKE_SOURCE_DIR}/build)
   set(tree_sanitized ${CMAKE_BINARY_DIR})
-  if(file STREQUAL sdk/library)
-    set(NODE_18 "") # The packed library must run in Node 18 without help.
-  endif()
   parley_add_test(${name} ${stage}
-    COMMAND ${ARGN} ${NODE} ${NODE_18} --test --test-reporter=tap ${file}.test.mjs
+    COMMAND ${ARGN} ${NODE} --test --test-reporter=tap ${file}.test.mjs
     DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
     ENV PARLEY=${tree_${programs}}/parley CHROMIUM=${HEADLESS}
     NEEDS ${programs} test_packages)

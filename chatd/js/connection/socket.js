@@ -1,4 +1,4 @@
-/* socket.js -- WebSocket for Node, which has its own from version 22 on. */
+/* socket.js -- WebSocket for Node, whose own cannot skip compression or batch writes. */
 import { setImmediate } from 'node:timers';
 
 import Socket from 'ws';

@@ -64,7 +64,7 @@ await mkdir(packed, { recursive: true });
 await bundle('index.js', 'browser.js', { target: BROWSERS });
 await bundle('node.js', 'node.js', {
     platform: 'node',
-    target: 'node18',
+    target: 'node26',
     inject: ['connection/socket.js'],
     // ws is CommonJS: it asks for parts of Node by require().
     banner: {
@@ -74,7 +74,7 @@ await bundle('node.js', 'node.js', {
 await bundle('encryption/engine/engine.js', 'engine.js', { target: BROWSERS, external: PEERS });
 await bundle('encryption/node_engine.js', 'encryption/node_engine.js', {
     platform: 'node',
-    target: 'node18',
+    target: 'node26',
     external: PEERS,
 });
 await writeTypes(path.join(packed, 'types'));

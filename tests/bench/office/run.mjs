@@ -15,7 +15,6 @@
  *
  * Each run has a new cluster without search, end-to-end encryption or rate limits. In the
  * tables, `>name` is a request, `<name` is a push, and bytes are those to clients, uncompressed. */
-import '../../web/lib/node18.mjs';
 
 import path from 'node:path';
 import { parseArgs } from 'node:util';

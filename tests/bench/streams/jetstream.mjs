@@ -2,7 +2,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-import { connect } from 'nats';
+import { jetstream, jetstreamManager } from '@nats-io/jetstream';
+import { connect } from '@nats-io/transport-node';
 
 import { Cluster } from '../../lib/cluster.mjs';
 import { notYet, until } from '../../lib/until.mjs';
@@ -30,7 +31,7 @@ export async function withJetStream(program, streams, use) {
             connect({ servers: place.address(1) }).catch(notYet),
         );
         const manager = await until('JetStream is up', () =>
-            client.jetstreamManager().catch(notYet),
+            jetstreamManager(client).catch(notYet),
         );
         for (const name of streams)
             await until(`${name} exists`, () =>
@@ -38,8 +39,8 @@ export async function withJetStream(program, streams, use) {
                     .add({ name, subjects: [name], storage: 'file', num_replicas: 3 })
                     .catch(notYet),
             );
-        const jetstream = client.jetstream({ timeout: 60000 });
-        return await use((stream, bytes) => jetstream.publish(stream, bytes));
+        const publisher = jetstream(client, { timeout: 60000 });
+        return await use((stream, bytes) => publisher.publish(stream, bytes));
     } finally {
         await client?.close();
         for (const child of children) if (child.kill('SIGKILL')) await once(child, 'exit');

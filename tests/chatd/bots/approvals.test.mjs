@@ -17,9 +17,6 @@ import { notYet, until } from '../../lib/until.mjs';
 const bolt = createRequire(new URL('../../web/', import.meta.url))('@slack/bolt');
 const TOP = new URL('../../../', import.meta.url);
 
-// The npm package bundles this class, which Node 18 lacks.
-const WITH_WEBSOCKET = `data:text/javascript,import { WebSocket } from '${TOP}chatd/js/connection/socket.js'; globalThis.WebSocket = WebSocket;`;
-
 let cluster, alice, bob, pushes, c, app, appServer;
 const clicks = [];
 
@@ -257,7 +254,7 @@ test("a server in Parley's format gets the click and a response_url", async (t) 
 
 for (const [language, command, flags] of [
     ['python', '/usr/bin/python3', ['-B', '-c']],
-    ['js', process.execPath, ['--import', WITH_WEBSOCKET, '--input-type=module', '-e']],
+    ['js', process.execPath, ['--input-type=module', '-e']],
 ])
     test(`the manual's ${language} bot handles clicks`, async (t) => {
         const page = await readFile(new URL('admin/docs/buttons.md', TOP), 'utf8');

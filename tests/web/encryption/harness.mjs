@@ -43,7 +43,7 @@ export async function lying(device, lie, change, action) {
     }
 }
 
-/** Returns a stand-in for navigator.locks, which Node 20 lacks, with a single lock. */
+/** Returns a stand-in for navigator.locks with a single lock, which no other test shares. */
 export function webLocks() {
     let tail = Promise.resolve();
     const request = (name, { signal }, task) =>
