@@ -22,7 +22,8 @@ int at_rest_require_key(struct backup_folder *folder)
     if (saved[0] == '\0')
         return cli_fail(EXIT_FAILED,
                         "the cluster is encrypted at rest, so its backups need a key: pass --key "
-                        "with a file from `openssl rand -hex 32`, or run `parley backup init`");
+                        "with a file from `openssl rand -hex 32`, or run `parley backup init` with "
+                        "a new folder");
     output_note("parley: encrypting with %s, because the cluster is encrypted at rest\n", saved);
     return folder_use_key(folder, saved);
 }

@@ -88,9 +88,7 @@ void folder_warn(const char *path, int err, const char *consequence)
     fprintf(stderr, "parley: warning: %s: %s; %s\n", path, err_text(err), consequence);
 }
 
-/* If the `len` bytes of `text` are a recovery file, overwrite them with its key. Returns the length
- * of the key, or else `len`. */
-static size_t unwrap_key(char *text, size_t len)
+size_t folder_unwrap_key(char *text, size_t len)
 {
     char *copy = mem_copy(text, len);
     struct slice clean = secret_clean(copy, len);
@@ -110,7 +108,7 @@ static int key_read(const char *path, struct sealed_key *out)
     struct sealed_key older;
     if (!small_file_read(path, bytes, sizeof(bytes), &secret))
         return cli_fail(EXIT_USAGE, "cannot read the key file %s", path);
-    secret.len = unwrap_key(bytes, secret.len);
+    secret.len = folder_unwrap_key(bytes, secret.len);
     if (sealed_key_make(secret_trim(secret), &older) == 0) {
         secret = secret_clean(bytes, secret.len);
         secret_warn_of_spaces(path, secret);

@@ -36,6 +36,9 @@ struct backup_folder {
  * failure. Commands call folder_find (scheduled.h), which also reads the key. */
 MUST_CHECK int folder_locate(const struct folder_options *options, struct cli_link *link,
                              const char *name, struct backup_folder *out);
+/* If the `len` bytes of `text` are a recovery file, overwrite them with its key. Returns the length
+ * of the key, or else `len`. */
+size_t folder_unwrap_key(char *text, size_t len);
 /* Read the folder's key from a file. */
 MUST_CHECK int folder_use_key(struct backup_folder *folder, const char *path);
 /* Return TMPDIR, or else /var/tmp. */

@@ -2,6 +2,7 @@
 #include "admin/cluster/gaps.h"
 
 #include "admin/cli/output.h"
+#include "chatd/health/records.h"
 #include "chatd/proto/json.h"
 #include "raft/client/layout.h"
 #include "raft/program/device.h"

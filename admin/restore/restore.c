@@ -235,7 +235,10 @@ static int restore_finish(struct restore_job *job)
     if (err != 0) return cluster_fail(err);
     rv = refill_uploads(&job->refill);
     if (rv != 0) return rv;
-    if (job->silent_cluster != 0) ownership_inherit(&job->folder, job->silent_cluster);
+    if (!job->is_copy) {
+        ownership_inherit(&job->folder, job->silent_cluster);
+        ownership_inherit(&job->later, job->later_silent_cluster);
+    }
     put_u64(cluster, client_cluster(link->client));
     return marker_write(link, RESTORE_DONE, (struct slice){cluster, sizeof(cluster)});
 }
@@ -386,25 +389,24 @@ static int collect_revocations(struct restore_job *job)
 {
     const struct restore_options *options = &job->options;
     const struct backup_folder *own = &job->folder;
-    struct backup_folder other;
+    struct backup_folder *other = &job->later;
     if (strcmp(options->revocations, "none") == 0) return 0;
     if (options->revocations[0] == '\0' && own->env == NULL) return 0;
     bool separate;
-    int rv = open_revocations(job, &other, &separate);
-    if (rv == 0 && separate && !is_same_series(own, &other))
-        rv = restore_require_silence(job, &other);
-    bool successor = rv == 0 && separate && is_successor_folder(job, &other);
-    const struct backup_folder *source = separate && !successor ? &other : own;
+    int rv = open_revocations(job, other, &separate);
+    if (rv == 0 && separate && !is_same_series(own, other))
+        rv = restore_require_silence(job, other);
+    bool successor = rv == 0 && separate && is_successor_folder(job, other);
+    const struct backup_folder *source = separate && !successor ? other : own;
     if (rv == 0) rv = revocations_load(source, &job->backup, &job->revocations);
     if (rv == 0 && source->path[source->root_len] != '\0')
         rv = series_update_revocations(source, &job->revocations);
     else if (rv == 0 && !separate)
         rv = series_update_named_month(own, &job->revocations);
-    if (rv == 0 && successor && !is_same_series(own, &other))
-        rv = series_add_successors(&other, &job->revocations);
-    if (rv == 0 && source != own) rv = history_check(job, other.path);
-    if (rv == 0 && source != own) rv = restore_check_rollback(job, &other);
-    if (separate) folder_close(&other);
+    if (rv == 0 && successor && !is_same_series(own, other))
+        rv = series_add_successors(other, &job->revocations);
+    if (rv == 0 && source != own) rv = history_check(job, other->path);
+    if (rv == 0 && source != own) rv = restore_check_rollback(job, other);
     return rv;
 }
 
@@ -548,6 +550,7 @@ void restore_close(struct restore_job *job)
         offline_close(&job->nodes[i]);
     free(job->nodes);
     refill_close(&job->refill);
+    folder_close(&job->later);
     folder_close(&job->folder);
     cli_close(&job->link);
     revocations_free(&job->revocations);

@@ -56,10 +56,13 @@ struct restore_job {
     json_t *returned;
     json_t *applications; /* Those that need a confirmation. It is in the task's memory. */
     struct refill refill;
-    unsigned parts_count;      /* The number of partitions in the new cluster. */
-    unsigned place;            /* The index in cli->nodes of the node that is receiving data. */
-    bool too_small[NODES_MAX]; /* Whether each of cli->nodes lacks disk space for its share. */
-    uint64_t silent_cluster;   /* The cluster whose head in `folder` has stood still, or 0. */
+    unsigned parts_count;       /* The number of partitions in the new cluster. */
+    unsigned place;             /* The index in cli->nodes of the node that is receiving data. */
+    bool too_small[NODES_MAX];  /* Whether each of cli->nodes lacks disk space for its share. */
+    struct backup_folder later; /* Another repository with the revocations, if `env` is set. */
+    /* The clusters whose heads in `folder` and `later` have stood still, or 0. */
+    uint64_t silent_cluster, later_silent_cluster;
+    bool is_copy; /* The new cluster replaces none, so it takes over no repository. */
     uint64_t sent_bytes;
     struct transfer_sender senders[NODES_MAX]; /* Indexed like cli->nodes. */
     uint64_t cluster; /* The new cluster's id, or 0 when resuming an interrupted restore. */

@@ -8,6 +8,10 @@
 
 #include "chatd/db/cluster.h"
 
+/* The names of the RECORD_TRIAL records. */
+#define TRIAL_ALERT "alert"
+#define TRIAL_SITE "site"
+
 enum {
     HEALTH_RECORDS_MAX = 256, /* For each kind. */
     RECORD_NAME_BYTES_MAX = 240,

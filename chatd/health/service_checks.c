@@ -1,6 +1,7 @@
 /* chatd/health/service_checks.c -- the checks of front-ends, jobs, and data that is kept outside
  * the cluster; see checks.h. */
 #include "chatd/health/checks.h"
+#include "chatd/health/records.h"
 #include "log/base/level.h"
 
 enum {

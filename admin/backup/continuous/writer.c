@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "admin/backup/at_rest.h"
 #include "admin/backup/chain.h"
 #include "admin/backup/continuous/history.h"
 #include "admin/backup/continuous/tail.h"
@@ -54,6 +55,7 @@ int continuous_open(struct cli_link *link, const struct survey *survey, uint64_t
     capture->objects = scheduled_setting(link->task, "OBJECTS");
     int rv = folder_find(&options, link, NULL, &capture->folder);
     if (rv == 0) rv = folder_locate(&options, link, folder_temporary(), &capture->temporary);
+    if (rv == 0 && at_rest_is_on(survey)) rv = at_rest_require_key(&capture->folder);
     if (rv != 0) return rv;
     capture->reserve_bytes = space_reserve(&capture->folder, survey);
     capture->temporary_reserve_bytes = space_reserve(&capture->temporary, survey);

@@ -1,7 +1,10 @@
 /* admin/backup/repository/head.c -- see head.h. */
 #include "admin/backup/repository/head.h"
 
+#include <stdlib.h>
+
 #include "admin/backup/remote.h"
+#include "admin/backup/repository/repository.h"
 #include "chatd/db/cluster.h"
 #include "chatd/proto/duration.h"
 #include "chatd/proto/json.h"
@@ -13,7 +16,8 @@ enum {
     VERSION = 1,
     FILE_BYTES_MAX = 64 * 1024,
     RENEWAL_MS_MAX = 10 * 60 * 1000,
-    DEFAULT_RENEWAL_MS = 30 * 1000, /* Assumed if the head is damaged. */
+    DEFAULT_RENEWAL_MS = 30 * 1000,  /* Assumed if the head is damaged. */
+    HEADLESS_RENEWAL_MS = 10 * 1000, /* Version 0.5 stores a segment every 5 s if it is in use. */
     POLLS = 10,
 };
 
@@ -135,8 +139,8 @@ static const char *newest_of(json_t *names)
     return newest;
 }
 
-/* Set *advanced as soon as there is a head or a segment that `names` lacks. Returns 0 or an ERR_*.
- */
+/* Set *advanced as soon as there is a head or a segment that `names` lacks. With neither a head nor
+ * a segment, this does not wait. Returns 0 or an ERR_*. */
 static int watch(const struct backup_folder *root, const struct head_content *head, json_t *names,
                  bool *advanced)
 {
@@ -144,10 +148,11 @@ static int watch(const struct backup_folder *root, const struct head_content *he
                                        (int)head->subfolder.len, (const char *)head->subfolder.data)
                                .data;
     uint64_t duration_ms = head->renewal_ms * 3 / 2;
-    output_note("parley: watching %s for %s, in case a cluster still writes to it\n", root->path,
-                DURATION_TEXT((int64_t)duration_ms));
     int err = list_into(root, segments, names);
     const size_t count = json_object_size(names);
+    if (count == 0) return err;
+    output_note("parley: watching %s for %s, in case a cluster still writes to it\n", root->path,
+                DURATION_TEXT((int64_t)duration_ms));
     for (unsigned i = 0; i < POLLS && err == 0 && !*advanced; i++) {
         cli_sleep(root->link, duration_ms / POLLS);
         err = list_into(root, path_of(root, ""), names);
@@ -168,6 +173,18 @@ static void read_nodes(struct task *task, const struct head_content *head, struc
     }
 }
 
+/* Without a head, any segments go to the newest month. */
+static int assume_head(const struct backup_folder *root, struct head_content *head)
+{
+    struct series series = {0};
+    int rv = series_list(root, &series);
+    head->renewal_ms = HEADLESS_RENEWAL_MS;
+    if (rv == 0 && series.count > 0)
+        head->subfolder = task_format(root->link->task, "/%s", series.names[series.count - 1]);
+    free(series.names);
+    return rv;
+}
+
 int head_require_silence(const struct backup_folder *folder, const char *advice,
                          struct identity *writer)
 {
@@ -179,8 +196,9 @@ int head_require_silence(const struct backup_folder *folder, const char *advice,
     series_leave_month(&root);
     int err = list_into(&root, path_of(&root, ""), names);
     const char *newest = newest_of(names);
-    if (err == 0 && newest == NULL) return 0;
-    if (err == 0) err = load(&root, newest, &head);
+    int rv = err == 0 && newest == NULL && repository_exists(&root) ? assume_head(&root, &head) : 0;
+    if (rv != 0) return rv;
+    if (err == 0 && newest != NULL) err = load(&root, newest, &head);
     if (err == 0 || folder_is_damage(&root, err)) err = watch(&root, &head, names, &advanced);
     if (err != 0) return folder_fail(&root, path_of(&root, ""), err);
     if (writer != NULL) read_nodes(folder->link->task, &head, writer);

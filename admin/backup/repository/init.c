@@ -16,6 +16,7 @@
 #include "admin/backup/repository/env_file.h"
 #include "admin/backup/repository/erasure.h"
 #include "admin/backup/repository/head.h"
+#include "admin/backup/repository/ownership.h"
 #include "admin/backup/repository/recovery_file.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/repository/successor.h"
@@ -153,10 +154,10 @@ static int find_last_writer(struct init *init)
 static int check_take_over(const struct init *init)
 {
     uint64_t owner = init->repository.cluster;
-    bool was_owned;
+    bool lost;
     if (owner == 0 || owner == client_cluster(init->task->client)) return 0;
-    int rv = repository_was_owned(&init->folder, &was_owned);
-    if (rv == 0 && was_owned)
+    int rv = ownership_is_lost(&init->folder, client_cluster(init->task->client), &lost);
+    if (rv == 0 && lost)
         return cli_fail(EXIT_FAILED,
                         "cluster %016" PRIx64
                         " has replaced this one as the owner of %s, which cannot be undone. To "
@@ -356,7 +357,8 @@ static int save_identity(struct init *init)
     bool owned = old.cluster == new->cluster;
     /* If the backups return to an earlier folder, a new identity cancels its pointer. */
     bool is_current = owned && strcmp(old.keep, new->keep) == 0 && init->old_folder == NULL;
-    int rv = is_current ? 0 : repository_save(&init->folder, new);
+    int rv = owned || old.cluster == 0 ? 0 : ownership_end(&init->folder, old.cluster);
+    if (rv == 0 && !is_current) rv = repository_save(&init->folder, new);
     /* A new record would say that the repository has no backup yet. */
     if (rv != 0 || (owned && init->last_writer != 0 && repository_is_recorded(&init->folder, new)))
         return rv;
@@ -412,7 +414,9 @@ static int run(struct cli *cli)
                         .named = cli->words[0] != NULL,
                         .changes = db_json(cli->link->task, json_object())};
     init.options.folder.writes = true;
-    rv = scheduled_validate(init.task, NULL);
+    /* The service runs this without FOLDER, and an invalid line should not cost it a backup. */
+    if (init.named || backup_env_read(init.task).invalid_dir)
+        rv = scheduled_validate(init.task, NULL);
     if (rv == 0) rv = open_folder(&init, cli->link, cli->words[0]);
     if (rv == 0) rv = find_last_writer(&init);
     if (rv == 0) rv = check_owner(&init);

@@ -1,6 +1,7 @@
 /* admin/backup/repository/ownership.c -- see ownership.h. */
 #include "admin/backup/repository/ownership.h"
 
+#include "admin/backup/repository/successor.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
 #include "admin/cluster/backups/progress.h"
@@ -9,14 +10,47 @@
 
 enum { STOP_MS = 3000 };
 
+static const char *marker_path(const struct backup_folder *root, uint64_t cluster)
+{
+    return task_format(root->link->task, "%s/repository/%016" PRIx64 ".superseded", root->path,
+                       cluster)
+        .data;
+}
+
+int ownership_is_lost(const struct backup_folder *root, uint64_t cluster, bool *lost)
+{
+    const char *path = marker_path(root, cluster);
+    int err = backup_file_load(root->env, path, &root->named_key, 1, task_buf(root->link->task));
+    *lost = err == 0;
+    return err == 0 || err == ERR_NOT_FOUND || folder_is_damage(root, err)
+               ? 0
+               : folder_fail(root, path, err);
+}
+
+int ownership_end(const struct backup_folder *root, uint64_t cluster)
+{
+    bool lost;
+    const char *path = marker_path(root, cluster);
+    const char *dir = task_format(root->link->task, "%s/repository", root->path).data;
+    int rv = ownership_is_lost(root, cluster, &lost);
+    if (rv != 0 || lost) return rv;
+    int err = backup_file_save(root->env, dir, path, &root->named_key, slice_str("1"));
+    return err == 0 ? 0 : folder_fail(root, path, err);
+}
+
 void ownership_inherit(const struct backup_folder *folder, uint64_t predecessor)
 {
     struct backup_folder root = *folder;
     struct repository repository;
+    const char *successor = NULL;
+    if (predecessor == 0) return;
     series_leave_month(&root);
     int rv = repository_load(&root, &repository);
-    if (rv == 0 && repository.cluster != predecessor) return;
+    /* A new identity would cancel the pointer to the newer repository. */
+    if (rv == 0) rv = successor_read(&root, &successor);
+    if (rv == 0 && (repository.cluster != predecessor || successor != NULL)) return;
     repository.cluster = client_cluster(folder->link->client);
+    if (rv == 0) rv = ownership_end(&root, predecessor);
     if (rv == 0) rv = repository_save(&root, &repository);
     if (rv == 0)
         output_note("parley: the repository %s now belongs to the new cluster\n", root.path);
@@ -33,10 +67,10 @@ int ownership_stop_if_lost(const struct backup_folder *folder, const struct repo
     char time[DATE_TEXT_BYTES];
     struct cli_link *link = folder->link;
     uint64_t cluster = client_cluster(link->client), successor = repository->cluster;
-    bool was_owned;
+    bool lost;
     if (repository->id == 0 || successor == cluster || !identity_is_restored(successor)) return 0;
-    int rv = repository_was_owned(folder, &was_owned);
-    if (rv != 0 || !was_owned) return rv;
+    int rv = ownership_is_lost(folder, cluster, &lost);
+    if (rv != 0 || !lost) return rv;
     struct backup_progress *progress = task_alloc(link->task, sizeof(*progress));
     (void)!backup_progress_read(link->task, repository->id, progress);
     const json_t *notice = db_json(

@@ -10,8 +10,14 @@
 
 #include "admin/backup/repository/repository.h"
 
-/* Give the repository that has `folder` to the connected cluster, if `predecessor` owns it. A
- * failure only causes a warning, because a restore needs no permission to write. */
+/* Record for good that `cluster` no longer owns the repository, or read that record. Call
+ * ownership_end only after the head has stood still. A take-over by version 0.5 left no record,
+ * because it may have been a rehearsal. */
+MUST_CHECK int ownership_end(const struct backup_folder *root, uint64_t cluster);
+MUST_CHECK int ownership_is_lost(const struct backup_folder *root, uint64_t cluster, bool *lost);
+/* Give the repository that has `folder` to the connected cluster, if `predecessor` owns it and has
+ * not moved its backups elsewhere. A failure only causes a warning, because a restore needs no
+ * permission to write. */
 void ownership_inherit(const struct backup_folder *folder, uint64_t predecessor);
 /* If a restored cluster has taken the repository from the connected one, stop the `nodes_count`
  * nodes of the folder's link, and fail. */

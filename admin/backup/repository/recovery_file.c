@@ -36,13 +36,14 @@ int recovery_file_write(struct task *task, const char *place, const struct folde
         struct slice value = slice_str(path);
         if (value.len == 0) continue;
         if (names_file(option)) {
-            if (!small_file_read(path, task_alloc(task, SECRET_BYTES_MAX), SECRET_BYTES_MAX,
-                                 &value) ||
+            char *bytes = task_alloc(task, SECRET_BYTES_MAX);
+            if (!small_file_read(path, bytes, SECRET_BYTES_MAX, &value) ||
                 value.len == SECRET_BYTES_MAX)
                 return cli_fail(
                     EXIT_FAILED,
                     "cannot copy %s to the recovery file: it is unreadable or larger than 16 KiB",
                     path);
+            if (path == options->key) value.len = folder_unwrap_key(bytes, value.len);
             value = hex_encode(value.data, value.len, task_alloc(task, 2 * value.len + 1));
         }
         json_object_set_new(file, key_of(task, option), json_of_text(value));

@@ -75,21 +75,6 @@ int repository_load(const struct backup_folder *folder, struct repository *out)
                     : load_generation(folder, generation, out);
 }
 
-int repository_was_owned(const struct backup_folder *folder, bool *found)
-{
-    struct folder_numbers generations;
-    struct repository earlier;
-    int err = folder_list_files(folder, path_in(folder, "/repository"), SUFFIX, &generations);
-    int rv = err == 0 ? 0 : folder_fail(folder, folder->path, err);
-    *found = false;
-    for (size_t i = 0; rv == 0 && !*found && i + 1 < generations.count; i++) {
-        rv = load_generation(folder, generations.numbers[i], &earlier);
-        *found = earlier.cluster == client_cluster(folder->link->client);
-    }
-    free(generations.numbers);
-    return rv;
-}
-
 int repository_last_writer(const struct backup_folder *folder, uint64_t *cluster)
 {
     struct backup_folder month = *folder;

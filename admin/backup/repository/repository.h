@@ -27,8 +27,6 @@ MUST_CHECK int repository_load(const struct backup_folder *folder, struct reposi
  * Otherwise set *parent to a folder with an empty path. */
 MUST_CHECK int repository_load_parent(const struct backup_folder *folder,
                                       struct backup_folder *parent, struct repository *out);
-/* Set *found if this cluster owned the repository in an earlier generation. */
-MUST_CHECK int repository_was_owned(const struct backup_folder *folder, bool *found);
 /* Set *cluster to the cluster that made the newest backup in any month, or to 0. Reading that
  * backup also checks the key. */
 MUST_CHECK int repository_last_writer(const struct backup_folder *folder, uint64_t *cluster);

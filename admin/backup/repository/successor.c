@@ -36,8 +36,7 @@ void successor_record(struct cli_link *link, const char *place)
     folder_close(&old);
 }
 
-/* Set *place to the successor of the repository that has `folder`, or to NULL. */
-static int read_pointer(const struct backup_folder *folder, const char **place)
+int successor_read(const struct backup_folder *folder, const char **place)
 {
     char path[BACKUP_PATH_BYTES];
     struct backup_folder root = *folder;
@@ -76,11 +75,11 @@ int successor_find(const struct backup_folder *folder, struct backup_folder *out
 {
     const char *place;
     *found = false;
-    int rv = read_pointer(folder, &place);
+    int rv = successor_read(folder, &place);
     for (unsigned i = 0; rv == 0 && place != NULL && i < MOVES_MAX; i++) {
         struct backup_folder next;
         rv = open_next(folder->link, place, &next);
-        if (rv == 0) rv = read_pointer(&next, &place);
+        if (rv == 0) rv = successor_read(&next, &place);
         bool is_used = rv == 0 && next.path[next.root_len] != '\0';
         if (is_used && *found) folder_close(out);
         if (is_used) *out = next;

@@ -13,6 +13,8 @@
 /* Record in the scheduled repository that `place` replaces it. A failure only causes a warning,
  * because the repository's loss is a common reason for a move. */
 void successor_record(struct cli_link *link, const char *place);
+/* Set *place to the successor of the repository that has `folder`, or to NULL. */
+MUST_CHECK int successor_read(const struct backup_folder *folder, const char **place);
 /* Set *found if the repository that has `folder` was replaced by one that has backups or
  * revocations. In that case, *out is the last such repository, and the caller closes it. */
 MUST_CHECK int successor_find(const struct backup_folder *folder, struct backup_folder *out,

@@ -63,6 +63,27 @@ class Folder(Machine, MonthlyCase):
         self.start_writer("reinstated").says("has replaced this one")
         self.assertEqual(self.texts(CHAT)[-1], "only in the old cluster", "an operator's undo holds")
 
+    def test_a_writer_without_a_head_is_noticed_by_its_segments(self):
+        self.cluster.start(2)
+        self.writer.kill()
+        shutil.rmtree("backups/head")
+        (first, *_) = segments()
+        with Repeating(lambda number: shutil.copy(first, first.with_name(f"{number}.new")), pause=0.2):
+            self.parley("restore", "--nodes", at(2)).want("as in version 0.5", 1, "has just written")
+
+    def test_a_take_over_by_version_0_5_stops_nothing_and_can_be_undone(self):
+        """That version left no record of it, and rehearsals took over too."""
+        self.writer.kill()
+        self.stop()
+        self.cluster.start(2)
+        self.parley("restore", "--nodes", at(2)).ok()
+        (marker,) = Path("backups/repository").glob("*.superseded")
+        marker.unlink()
+        self.start()
+        self.start_writer("returned").says("belongs to another cluster", "--take-over")
+        self.parley("backup", "init", "--take-over").ok()
+        self.alice.send(CHAT, "still running")
+
     def test_repeating_init_does_not_interrupt_the_backup(self):
         before = cli("status", "--json").json["backups"][0]["time_ms"]
         self.parley("backup", "init", "--take-over").ok()

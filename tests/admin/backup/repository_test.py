@@ -137,6 +137,7 @@ class Repository(MonthlyCase):
                              cli(*plan, "--json").ok().json["revocations_ms"])
         self.restore("old", "--key", old_key)
         self.assertEqual(self.texts(CHAT), ["kept"])
+        self.assertIn("have moved", cli(*plan).ok().out, "the restore leaves the pointer in force")
         cli("backup", "init", "--take-over").ok()
         cli("backup").ok()
         cli("backup", "verify").ok()

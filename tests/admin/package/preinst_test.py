@@ -67,6 +67,15 @@ class Preinst(unittest.TestCase):
         (units / "parley-backup.service.d").mkdir()
         self.assertIn("parley-backup-continuous.service.d", self.install())
 
+    def test_backups_of_an_encrypted_cluster_need_a_key_first(self):
+        etc = self.root / "etc/parley"
+        (etc / "logd.ini").write_text("[logd]\ndata-key = /etc/parley/data.key\n")
+        self.assertEqual(self.install(), "")
+        (etc / "backup.env").write_text("PARLEY_BACKUP_DIR=/backup\n")
+        self.assertIn("backups have no key", self.install())
+        (etc / "backup.env").write_text("PARLEY_BACKUP_DIR=/backup\nPARLEY_BACKUP_OPTIONS=--key /etc/parley/backup.key\n")
+        self.assertEqual(self.install(), "")
+
     def test_files_that_the_daemons_cannot_read_are_named(self):
         for name, encoding, refused in [("chatd.ini", "utf-8-sig", False), ("chatd.ini", "latin-1", True),
                                         ("chatd.ini", "utf-16", True), ("ca.pem", "utf-16-le", True),

@@ -51,8 +51,10 @@ def parse_arguments() -> argparse.Namespace:
                         help="Continue with this machine's data after all other machines are lost for good")
     source.add_argument("--adopt", metavar="DIR", type=Path,
                         help="Manage a cluster that was installed step by step; DIR has its ca.key")
-    command.add_argument("--revocations", choices=["none"],
-                         help="Let --recover continue without the backups, if those are lost too")
+    command.add_argument("--revocations", metavar="FILE",
+                         help="Take later deletions from a newer repository's recovery FILE; 'none' continues without "
+                              "them, if they are lost")
+    command.add_argument("--salvage", action="store_true", help="Let --restore use what is left of a damaged backup")
     command.add_argument("--backup-key", metavar="FILE",
                          help=f"Read the key or recovery file for a folder from FILE "
                               f"(default: {BACKUP_KEY}, or a prompt)")

@@ -142,7 +142,9 @@ def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
         run("systemctl", "stop", "chatd", "logd")
         if has_grown():
             make_standalone(ETC)
-    return source
+    if options.revocations:
+        source += ["--revocations", options.revocations]
+    return [*source, "--salvage"] if options.salvage else source
 
 
 def undo_recovery() -> None:

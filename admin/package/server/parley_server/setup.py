@@ -48,8 +48,10 @@ def check_setup(options: argparse.Namespace, host: str, floating: str) -> None:
         check_unused()
     if has_data() or not options.restore:
         require_member()
-    if options.revocations and not options.recover:
-        raise Failure("--revocations requires --recover")
+    if options.revocations and not (options.recover or options.restore):
+        raise Failure("--revocations requires --restore or --recover")
+    if options.salvage and not options.restore:
+        raise Failure("--salvage requires --restore")
     if saved("recovering-from") and not options.recover:
         raise Failure("a recovery is unfinished; run `parley-server setup --recover` again")
     check_name(host)
