@@ -75,6 +75,7 @@
     X(DIRECTORY_OPS)     /* search/ */     \
     X(SEARCH_OPS)        /* search/ */     \
     X(ARCHIVE_OPS)       /* groups/ */     \
+    X(UNDELETE_OPS)      /* groups/ */     \
     X(DIRECT_OPS)        /* accounts/ */   \
     X(DEVICE_OPS)        /* accounts/ */   \
     X(PASSWORD_OPS)      /* accounts/ */   \

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/life_cycle/purge.h"
+#include "chatd/db/life_cycle/undelete.h"
 #include "chatd/files/job.h"
 #include "chatd/streams/job.h"
 
@@ -20,10 +21,21 @@ static uint64_t purge_old_values(struct task *task, struct worker *worker)
     return PURGE_PAUSE_MS;
 }
 
+static uint64_t purge_hidden_groups(struct task *task, struct worker *worker)
+{
+    unsigned count;
+    int err = hidden_purge_due(task, &count);
+    if (count > 0) diag_info(&worker->diag, "purge", "purged deleted channels count=%u", count);
+    if (err != 0 && err != ERR_CANCELED)
+        diag_info(&worker->diag, "purge", "will try again to purge deleted channels: %s",
+                  err_text(err));
+    return PURGE_PAUSE_MS;
+}
+
 /* The sweeps run independently. Each run has its own task, which ends before the pause. */
 static uint64_t (*const SWEEPS[])(struct task *, struct worker *) = {
-    files_collect_due, files_empty_trash, streams_expire_keys, streams_finish_deletions,
-    purge_old_values};
+    files_collect_due,        files_empty_trash, streams_expire_keys,
+    streams_finish_deletions, purge_old_values,  purge_hidden_groups};
 
 struct sweep {
     uint64_t (*run)(struct task *task, struct worker *worker);

@@ -1,4 +1,4 @@
-/* chatd/sweeps.h -- runs the periodic cleanup of files, application streams and old attributes.
+/* chatd/sweeps.h -- runs the periodic cleanup of files, streams, channels and old attributes.
  *
  * A sweep is a function that does some work in a task, and returns the pause in ms before its next
  * run. Every front-end runs every sweep. */

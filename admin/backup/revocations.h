@@ -55,10 +55,12 @@ struct revocation {
     /* For REVOKED_MESSAGES, the first seq that retention has kept. For REVOKED_MEMBER, the seq of
      * the join, or 0 if unknown. For REVOKED_GROUP, the group_limit bits. */
     seq_t first;
-    seq_t last;     /* For REVOKED_MESSAGES, the seq of the last recorded deletion. */
+    /* For REVOKED_MESSAGES, the seq of the last recorded deletion. For REVOKED_GROUP, the time in
+     * ms until which the group is hidden, or 0. */
+    seq_t last;
     enum role role; /* For REVOKED_MEMBER, the current role, or ROLE_NONE for a former member. */
     /* For REVOKED_MEMBER, whether the user is banned. If `user` is empty, whether the group is
-     * deleted. */
+     * purged. */
     bool banned;
     /* For REVOKED_MESSAGES, a varint seq per deleted message. For REVOKED_MEMBER, the user who made
      * the change. For REVOKED_ACCESS and REVOKED_POLICY, a key slice and a value slice per recorded

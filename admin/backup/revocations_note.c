@@ -12,8 +12,8 @@
 #include "admin/cli/sync.h"
 #include "admin/cold/pieces.h"
 #include "chatd/db/bulk/batch.h"
-#include "chatd/db/group_state.h"
 #include "chatd/db/keys.h"
+#include "chatd/db/life_cycle/undelete.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -113,10 +113,11 @@ static int record_limits(struct recorder *recorder)
     struct group_state state;
     if (recorder->limits_recorded) return 0;
     recorder->limits_recorded = true;
-    int err = group_state_read(recorder->link->task, recorder->stream, &state);
+    int err = hidden_state_read(recorder->link->task, recorder->stream, &state);
     if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
-    entry_touch(recorder, REVOKED_GROUP, slice_str(""))->first =
-        group_limits(state.rules, state.archived);
+    struct revocation *one = entry_touch(recorder, REVOKED_GROUP, slice_str(""));
+    one->first = group_limits(state.rules, state.archived);
+    one->last = (uint64_t)state.hidden_until_ms;
     return 0;
 }
 
@@ -162,14 +163,13 @@ static bool join_matters(struct recorder *recorder, struct slice user)
 }
 
 /* Record a user's current role and ban status, which are read from the group's attributes. `by` is
- * the user who made the change. */
+ * the user who made the change. Hiding a group does not count as removing its members. */
 static int record_member(struct recorder *recorder, struct slice user, struct slice by)
 {
     struct task *task = recorder->link->task;
-    struct item_view item, ban;
-    struct member_value member = {.role = ROLE_NONE};
-    int err = db_get(task, recorder->stream, KEY(CHAT_MEMBER, user), &item);
-    if (err == 0 && item.version != 0) err = member_decode(item.value, &member);
+    struct item_view ban;
+    struct member_value member;
+    int err = hidden_member_read(task, recorder->stream, user, &member);
     if (err == 0) err = db_get(task, recorder->stream, KEY(CHAT_BAN, user), &ban);
     if (err != 0) return err;
     struct revocation *one = entry_touch(recorder, REVOKED_MEMBER, user);
@@ -342,7 +342,8 @@ static int record_event(struct recorder *recorder, const struct record_view *rec
     uint16_t kind = record->kind;
     if (slice_is(recorder->stream, REPORTS_STREAM) ? kind == REPORT_CLOSED : kind == EVENT_DEL)
         record_deletion(recorder, record);
-    if (kind == EVENT_SETTINGS || kind == EVENT_ARCHIVE || kind == EVENT_UNARCHIVE)
+    if (kind == EVENT_SETTINGS || kind == EVENT_ARCHIVE || kind == EVENT_UNARCHIVE ||
+        kind == EVENT_GROUP_DELETED || kind == EVENT_UNDELETE)
         return record_limits(recorder);
     bool names = kind == EVENT_JOIN || kind == EVENT_LEAVE || kind == EVENT_KICK ||
                  kind == EVENT_ROLE || kind == EVENT_BAN || kind == EVENT_UNBAN ||
@@ -393,13 +394,15 @@ static int record_events(struct recorder *recorder, seq_t last)
     return err;
 }
 
-/* Record whether the group is deleted. This reads an attribute, because deleting a group trims all
- * its events. */
+/* Record whether the group is purged. This reads attributes, because a purge trims all events. */
 static int record_group_deletion(struct recorder *recorder, bool *deleted)
 {
+    struct task *task = recorder->link->task;
     struct item_view item;
-    int err = db_get(recorder->link->task, recorder->stream, slice_str(CHAT_DELETED), &item);
-    *deleted = err == 0 && item.version != 0;
+    struct group_state state = {0};
+    int err = db_get(task, recorder->stream, slice_str(CHAT_DELETED), &item);
+    if (err == 0 && item.version != 0) err = group_state_read(task, recorder->stream, &state);
+    *deleted = state.deleted && state.hidden_until_ms == 0;
     if (!*deleted) return err;
     struct revocation *one = entry_touch(recorder, REVOKED_MEMBER, slice_str(""));
     one->role = ROLE_NONE;

@@ -15,8 +15,8 @@
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/deletion.h"
 #include "chatd/db/directory.h"
-#include "chatd/db/group_state.h"
 #include "chatd/db/hold.h"
+#include "chatd/db/life_cycle/undelete.h"
 #include "chatd/db/roster.h"
 #include "chatd/erasure/erase.h"
 #include "chatd/proto/out.h"
@@ -248,7 +248,7 @@ static int group_delete(struct replay *replay, struct slice chat)
     /* Delete the group even if the backup has it under a legal hold. The hold must have been lifted
      * since, or the original deletion would have been refused. */
     state.held = false;
-    return group_apply_action(replay->task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
+    return group_apply_action(replay->task, &state, GROUP_PURGE, slice_str("operator"), ROLE_NONE);
 }
 
 /* Repeat the join of a member who rejoined after the backup, so that they lose access to the
@@ -340,6 +340,35 @@ static int limits_redo(struct replay *replay, const struct revocation *one)
     return err != 0 ? err
                     : group_apply_action(replay->task, &state, GROUP_ARCHIVE, slice_str("operator"),
                                          ROLE_NONE);
+}
+
+/* If the group came back after the backup, bring it back here too, so that its later revocations
+ * find its members and settings. */
+static int undeletion_redo(struct replay *replay, const struct revocation *one)
+{
+    struct group_state state;
+    int err = hidden_state_read(replay->task, one->stream, &state);
+    if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+    if (state.hidden_until_ms == 0 || replay->history.stale || replay->history.contested) return 0;
+    return (uint64_t)state.hidden_until_ms == one->last
+               ? 0
+               : group_undelete(replay->task, &state, slice_str("operator"));
+}
+
+/* The group keeps its deadline. A later cluster's entry decides, if there is one. */
+static int hiding_redo(struct replay *replay, const struct revocation *one)
+{
+    struct group_state state;
+    if (one->last == 0) return 0;
+    for (struct revocations *each = replay->revocations->next; each != NULL; each = each->next)
+        if (fork_has_seen(each, replay->revocations, one) &&
+            revocations_find(each, REVOKED_GROUP, one->stream, one->user, false) != NULL)
+            return 0;
+    int err = group_state_read(replay->task, one->stream, &state);
+    if (err != 0 || state.deleted) return err == ERR_NO_STREAM ? 0 : err;
+    state.held = false; /* As in group_delete. A hold still prevents the purge. */
+    state.hidden_until_ms = (int64_t)one->last;
+    return group_apply_action(replay->task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
 }
 
 /* ---- access ---- */
@@ -524,12 +553,14 @@ int revocations_redo(struct cli_link *link, struct revocations *revocations,
                      const struct backup *backup, const index_t certain[], struct redo_result *out)
 {
     /* The order matters. Legal holds must be in place before messages are deleted. Chats must be
-     * trimmed before events are appended, or the trim could remove the new events. */
+     * trimmed before events are appended, or the trim could remove the new events. Groups are
+     * hidden only once their members and settings are final. */
     static const struct step STEPS[] = {
-        {REVOKED_POLICY, policy_redo},     {REVOKED_MESSAGES, messages_redo},
-        {REVOKED_MEMBER, member_redo},     {REVOKED_GROUP, limits_redo},
-        {REVOKED_ACCESS, account_redo},    {REVOKED_ACCESS, resolve_conflicts},
-        {REVOKED_ACCESS, namespaces_redo}, {REVOKED_LIST, lists_redo},
+        {REVOKED_POLICY, policy_redo},       {REVOKED_MESSAGES, messages_redo},
+        {REVOKED_GROUP, undeletion_redo},    {REVOKED_MEMBER, member_redo},
+        {REVOKED_GROUP, limits_redo},        {REVOKED_ACCESS, account_redo},
+        {REVOKED_ACCESS, resolve_conflicts}, {REVOKED_ACCESS, namespaces_redo},
+        {REVOKED_LIST, lists_redo},          {REVOKED_GROUP, hiding_redo},
     };
     struct replay replay = {
         .link = link, .own = revocations, .backup = backup, .task = link->task, .redone = out};

@@ -5,5 +5,6 @@ target_sources(parley PRIVATE
   copy.c
   extract.c
   filter.c
+  hidden.c
   replay.c
   search.c)

@@ -216,7 +216,9 @@ static int run(struct cli *cli)
     const char *folder = has_folder ? cli->words[0] : NULL, *chat = cli->words[has_folder];
     int rv = find_chat_check(chat, FIND_CHAT);
     if (rv == 0) rv = options->dry_run ? cli_connect(cli) : cli_connect_to_change(cli);
-    if (rv != 0) return rv;
+    bool hidden = false;
+    if (rv == 0 && options->until_ms == 0) rv = hidden_restore(cli, chat, &hidden);
+    if (rv != 0 || hidden) return rv;
 
     struct chat_restore restore = {.cli = cli, .options = options, .task = cli->link->task};
     stage_open(&restore.stage);
@@ -236,9 +238,11 @@ static int run(struct cli *cli)
 const struct command COMMAND_CHAT_RESTORE = {
     .name = "chat restore",
     .arguments = "[FOLDER] CHAT",
-    .summary = "Restore one chat from a backup, as a new channel",
+    .summary = "Bring back a deleted channel, or copy one chat from a backup",
     .details =
-        "The command uses the newest backup that has messages which the chat has lost. Deleted "
+        "A channel that was deleted in the last 7 days comes back unchanged. Otherwise, or with "
+        "--until, the command makes a new channel from the newest backup that has messages which "
+        "the chat has lost. Deleted "
         "messages, erased users and removed members stay gone. If the command is interrupted, run "
         "it again. CHAT is a chat id, or the exact title that a channel had in a backup. Without "
         "FOLDER, the command uses the repository of `parley backup init`.",

@@ -140,4 +140,9 @@ MUST_CHECK int copy_write(struct chat_restore *restore);
 /* Add the new group to its members' chat lists. This is idempotent. */
 MUST_CHECK int copy_publish(struct chat_restore *restore);
 
+/* ---- hidden.c ---- */
+
+/* If `typed` is the id or title of a hidden group, set *found, undelete it and print the result. */
+MUST_CHECK int hidden_restore(struct cli *cli, const char *typed, bool *found);
+
 #endif /* ADMIN_CHAT_RESTORE_CHAT_RESTORE_H_ */

@@ -49,7 +49,7 @@ static int find_copy(struct chat_restore *restore, bool clean, bool *written)
         if (err == 0) err = db_get(task, restore->copy, slice_str(COPY_SOURCE), &source);
         if (err == 0 && clean && source.version == 0) {
             state.held = state.hold_version != 0;
-            err = group_apply_action(task, &state, GROUP_DELETE, slice_str("operator"), ROLE_NONE);
+            err = group_apply_action(task, &state, GROUP_PURGE, slice_str("operator"), ROLE_NONE);
         }
         if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
         *written = !state.deleted && slice_equal(source.value, source_of(restore));

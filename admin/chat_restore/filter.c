@@ -273,8 +273,11 @@ static int read_later_events(struct chat_restore *restore)
          err == 0 && scan_next_readable(scan, &record, &restore->count.unchecked);) {
         if (record.kind == EVENT_DEL) mark_deleted(restore, record.ref);
         if (record.kind == EVENT_KICK && deleted) err = read_final_kick(restore, &record);
-        if (record.kind == EVENT_GROUP_DELETED) last = record.seq - 1;
-        deleted |= record.kind == EVENT_GROUP_DELETED;
+        if (record.kind == EVENT_GROUP_DELETED && last == restore->original.last)
+            last = record.seq - 1;
+        if (record.kind == EVENT_UNDELETE) last = restore->original.last;
+        /* A deletion that can be undone has a deadline in its body, and a tombstone. */
+        deleted |= record.kind == EVENT_GROUP_DELETED && slice_is(event_body(&record), "{}");
         task_free_since(restore->task, mark);
     }
     count_later_events(restore, last);

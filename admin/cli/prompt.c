@@ -46,6 +46,13 @@ bool prompt_continue(struct cli_link *link)
     return yes;
 }
 
+static const char *undo_text = "This cannot be undone.";
+
+void prompt_set_undo(const char *text)
+{
+    undo_text = text;
+}
+
 int prompt_deletion(struct cli_link *link, const char *format, ...)
 {
     char *text;
@@ -59,7 +66,7 @@ int prompt_deletion(struct cli_link *link, const char *format, ...)
     } else if (!prompt_possible()) {
         rv = cli_fail(EXIT_USAGE, "%s Nothing was changed: pass --yes to confirm", text);
     } else {
-        fprintf(stderr, "%s This cannot be undone. ", text);
+        fprintf(stderr, "%s %s ", text, undo_text);
         if (!prompt_continue(link)) rv = cli_fail(EXIT_USAGE, "canceled: nothing was changed");
     }
     free(text);

@@ -1,9 +1,11 @@
 /* admin/data/chat_archive.c -- parley chat archive, chat unarchive and chat delete. */
 #include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
+#include "admin/cli/prompt.h"
 #include "admin/data/deletion_preview.h"
 #include "chatd/db/group_state.h"
 #include "log/base/escape.h"
+#include "log/base/level.h"
 
 /* How many times to try the change. It is retried after a concurrent write or a leader change. */
 enum { ATTEMPTS_MAX = 8 };
@@ -14,7 +16,20 @@ static const struct {
     const char *audited, *done;
 } ACTIONS[] = {[GROUP_ARCHIVE] = {"chat.archive", "archived"},
                [GROUP_UNARCHIVE] = {"chat.unarchive", "unarchived"},
-               [GROUP_DELETE] = {"chat.delete", "deleted"}};
+               [GROUP_DELETE] = {"chat.delete", "deleted"},
+               [GROUP_PURGE] = {"chat.delete", "deleted"}};
+
+struct delete_options {
+    struct deletion_options deletion;
+    bool now;
+};
+
+static const struct command_option DELETE_OPTIONS[] = {
+    {"now", NULL, "Do not keep the channel for 7 days; this also works on a deleted channel",
+     OPTION_FLAG(delete_options, now)},
+    {OPTION_GROUP(delete_options, deletion, DELETION_OPTIONS)},
+    {0},
+};
 
 static int apply(struct task *task, struct group_state *state, enum group_action action)
 {
@@ -26,10 +41,13 @@ static int apply(struct task *task, struct group_state *state, enum group_action
     }
 }
 
-static int preview_deletion(struct cli_link *link, const struct group_state *state, bool dry_run,
-                            json_t **amount)
+static int preview_deletion(struct cli_link *link, const struct group_state *state, bool now,
+                            bool dry_run, json_t **amount)
 {
-    if (state->held || (state->deleted && !dry_run)) return 0;
+    bool is_done = state->deleted && (!now || state->hidden_until_ms == 0);
+    if (state->held || (is_done && !dry_run)) return 0;
+    if (!now && client_level(link->client) >= LEVEL_UNDELETE)
+        prompt_set_undo("`parley chat restore` can undo this for 7 days.");
     struct buf *name = task_buf(link->task);
     buf_u8(name, '"');
     escape_text(state->title.len > 0 ? state->title : state->chat, name);
@@ -49,8 +67,8 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
     if (rv != 0) return rv;
 
     int err = group_state_read(cli->link->task, slice_str(chat), &state);
-    if (err == 0 && action == GROUP_DELETE)
-        rv = preview_deletion(cli->link, &state, dry_run, &amount);
+    if (err == 0 && (action == GROUP_DELETE || action == GROUP_PURGE))
+        rv = preview_deletion(cli->link, &state, action == GROUP_PURGE, dry_run, &amount);
     if (err == 0 && dry_run && state.held) err = ERR_PERM;
     if (rv != 0 || (err == 0 && dry_run)) return rv;
     if (err == 0) {
@@ -86,8 +104,8 @@ static int run_unarchive(struct cli *cli)
 
 static int run_delete(struct cli *cli)
 {
-    const struct deletion_options *options = cli->options;
-    return run(cli, GROUP_DELETE, options->dry_run);
+    const struct delete_options *options = cli->options;
+    return run(cli, options->now ? GROUP_PURGE : GROUP_DELETE, options->deletion.dry_run);
 }
 
 const struct command COMMAND_CHAT_ARCHIVE = {
@@ -115,11 +133,12 @@ const struct command COMMAND_CHAT_DELETE = {
     .arguments = "CHANNEL",
     .summary = "Delete a channel with all its messages and files",
     .details =
-        "Only `parley chat restore` can bring it back, from a backup. A channel cannot "
+        "The channel disappears at once, but its data stays for 7 days, in which `parley chat "
+        "restore` brings it back unchanged. A channel cannot "
         "be deleted if it is under a legal hold, or its retention policy is "
         "--forever. " GROUP_ARGUMENT_HELP,
     .example = "parley chat delete 'Summer party'",
     .shared = CLI_CLUSTER,
-    COMMAND_OPTIONS(deletion_options, DELETION_OPTIONS),
+    COMMAND_OPTIONS(delete_options, DELETE_OPTIONS),
     .run = run_delete,
 };

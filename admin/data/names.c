@@ -72,6 +72,12 @@ int names_of_chat(struct names *names, struct slice chat, struct buf *title)
             buf_keep(title, slice_str("(replaced by a later import)"));
         if (err == 0) err = db_get(names->link->task, chat, slice_str(CHAT_DELETED), &item);
         if (err == 0 && item.version != 0) buf_keep(title, slice_str("(deleted)"));
+        if (err == 0 && item.version != 0)
+            err = db_get(names->link->task, chat, slice_str(CHAT_UNDO CHAT_TITLE), &item);
+        if (err == 0 && item.value.len > 0) {
+            buf_u8(title, ' ');
+            buf_append(title, item.value);
+        }
     }
     return err != 0 ? err : names->err;
 }

@@ -37,6 +37,7 @@ static const struct event_verb {
              {EVENT_ARCHIVE, "archived the channel", NULL},
              {EVENT_UNARCHIVE, "unarchived the channel", NULL},
              {EVENT_GROUP_DELETED, "deleted the channel", NULL},
+             {EVENT_UNDELETE, "brought back the channel", NULL},
              {EVENT_ROLE, "changed the role of", NULL},
              {EVENT_OWNER, "transferred ownership to", NULL},
              {EVENT_BAN, "banned", NULL},

@@ -66,10 +66,10 @@ static int count_stream(void *arg, struct slice stream, const struct stream_head
     struct inventory_entry entry;
     struct item_view deleted = {0};
     struct file file;
+    (void)head;
     output_progress("counting: %" PRIu64 " chat%s so far", PLURAL(contents->chats));
     if (chat_parse(stream, NULL, NULL) != CHAT_INVALID) {
-        int err =
-            head->first > 1 ? db_get(contents->task, stream, slice_str(CHAT_DELETED), &deleted) : 0;
+        int err = db_get(contents->task, stream, slice_str(CHAT_DELETED), &deleted);
         contents->chats += deleted.version == 0;
         return err;
     }

@@ -16,6 +16,7 @@ target_sources(parley_chat PRIVATE
   life_cycle/life_cycle.c
   life_cycle/purge.c
   life_cycle/table.c
+  life_cycle/undelete.c
   lists.c
   lock.c
   message_ref.c

@@ -79,7 +79,7 @@ struct slice listing_encode(struct listing listing, uint8_t out[LISTING_BYTES])
 int listing_decode(struct slice value, struct listing *out)
 {
     struct reader r = reader_of(value);
-    struct listing listing = {.member = read_u8(&r) != 0};
+    struct listing listing = {.member = read_u8(&r)};
     listing.seq = read_u64(&r);
     if (!reader_done(&r)) return ERR_CORRUPT;
     *out = listing;

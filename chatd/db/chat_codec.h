@@ -41,9 +41,11 @@ struct roster roster_decode(const struct item_view *item);
  * the chat's last event was seq. That of the later seq is true, in whatever order they are
  * written; so one that says "no longer" stays. */
 struct listing {
-    bool member;
+    uint8_t member; /* false, true or LISTING_RETURNED. */
     seq_t seq;
 };
+/* An undeletion brought the member back, so they joined before `seq`. */
+enum { LISTING_RETURNED = 2 };
 enum { LISTING_BYTES = 9 };
 struct slice listing_encode(struct listing listing, uint8_t out[LISTING_BYTES]); /* Borrows out. */
 /* ERR_CORRUPT: not the value of such an attribute. */

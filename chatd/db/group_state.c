@@ -3,6 +3,7 @@
 
 #include "chatd/db/directory.h"
 #include "chatd/db/life_cycle/life_cycle.h"
+#include "chatd/db/life_cycle/undelete.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/tombstone.h"
@@ -10,7 +11,9 @@
 #include "chatd/proto/out.h"
 #include "chatd/slack/chars.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 #include "log/base/pack.h"
+#include "raft/client/client.h"
 #include "raft/part/keep.h"
 
 /* The most members to remove in one kick event. */
@@ -44,12 +47,14 @@ int group_state_read(struct task *task, struct slice chat, struct group_state *o
     if (chat_parse(chat, NULL, NULL) != CHAT_GROUP) return ERR_NO_STREAM;
     int err = db_query(task, &query);
     struct item_view kind = find_item(buf_bytes(&query.rows), slice_str(CHAT_KIND));
-    struct item_view settings, title, deleted, retention, hold;
+    struct item_view settings, title, deleted, retention, hold, until = {0};
     /* A stream without CHAT_KIND is a group whose import is not complete. */
     if (err == 0 && kind.version == 0) err = ERR_NO_STREAM;
     if (err == 0) err = db_get(task, chat, slice_str(CHAT_SETTINGS), &settings);
     if (err == 0) err = db_get(task, chat, slice_str(CHAT_TITLE), &title);
     if (err == 0) err = db_get(task, chat, slice_str(CHAT_DELETED), &deleted);
+    if (err == 0 && deleted.version != 0)
+        err = db_get(task, chat, slice_str(CHAT_UNDO_UNTIL), &until);
     if (err == 0) err = db_get(task, chat, slice_str(KEEP_MS), &retention);
     if (err == 0) err = db_get(task, chat, slice_str(KEEP_HOLD), &hold);
     if (err != 0) return err;
@@ -59,6 +64,7 @@ int group_state_read(struct task *task, struct slice chat, struct group_state *o
                                 .rules = chat_rules_of(task_copy(task, settings.value).data),
                                 .archived = slice_is(kind.value, KIND_ARCHIVED),
                                 .deleted = deleted.version != 0,
+                                .hidden_until_ms = slice_integer(until.value),
                                 .held = slice_is(retention.value, "0") || hold.version != 0,
                                 .last = query.head.last,
                                 .version = kind.version,
@@ -112,27 +118,31 @@ int group_find_same_title(struct task *task, struct slice chat, struct slice tit
 
 /* ---- completing a deletion ---- */
 
-/* Trim all events before the deletion event. write_deletion trimmed only up to state->last, and
- * more events may have been added after that was read. */
+/* Trim all events before the deletion event. write_purge trimmed only up to state->last, and more
+ * events may have been added after that was read. */
 static int trim_events(struct task *task, struct slice chat)
 {
     struct store_query query = query_attributes(chat, slice_str(CHAT_DELETED), 1);
     int err = db_query(task, &query);
-    struct slice stamp = find_item(buf_bytes(&query.rows), slice_str(CHAT_DELETED)).value;
-    if (err == 0 && stamp.len < TXN_STAMP_BYTES) err = ERR_NOT_FOUND;
-    if (err != 0 || query.head.first >= get_u64(stamp.data)) return err;
+    struct item_view deleted = find_item(buf_bytes(&query.rows), slice_str(CHAT_DELETED));
+    if (err != 0 || deleted.value.len < TXN_STAMP_BYTES) return err;
+    if (query.head.first >= get_u64(deleted.value.data)) return 0;
     struct db_txn *txn = db_txn(task, chat);
-    err = tombstone_trim(txn, get_u64(stamp.data) - 1);
+    db_if_version(txn, slice_str(CHAT_DELETED), deleted.version);
+    db_if_absent(txn, slice_str(CHAT_UNDO_UNTIL));
+    err = tombstone_trim(txn, get_u64(deleted.value.data) - 1);
     if (err == 0) err = db_commit(txn);
     return err == ERR_REJECTED ? 0 : err;
 }
 
-/* Remove up to KICKS_MAX members. Returns ERR_NOT_FOUND if none are left, and ERR_REJECTED if one
- * of them was removed concurrently. The scan resumes from the key in `after`, to skip the
- * tombstones of removed members. On return, `after` holds the key of the last removed member. */
-static int kick_members(struct task *task, struct slice chat, struct slice by, bool write_lists,
-                        struct buf *after)
+/* Remove up to KICKS_MAX members. Returns ERR_NOT_FOUND if none are left or the deletion was
+ * undone, and ERR_REJECTED if one of them was removed concurrently. The scan resumes from the key
+ * in `after`, to skip the tombstones of removed members. On return, `after` holds the key of the
+ * last removed member. */
+static int kick_members(struct task *task, const struct group_state *state, struct slice by,
+                        bool write_lists, struct buf *after)
 {
+    struct slice chat = state->chat;
     struct list_entry *entries = task_alloc(task, KICKS_MAX * sizeof(*entries));
     struct store_query query = query_attributes(chat, slice_str(CHAT_MEMBER), KICKS_MAX);
     struct roster roster;
@@ -154,7 +164,8 @@ static int kick_members(struct task *task, struct slice chat, struct slice by, b
         db_if_present(txn, item.key);
         db_drop(txn, item.key);
         db_set(txn, db_name(task, TOMBSTONE_MEMBER, user), item.value);
-        if (roster.since != 0) db_drop(txn, db_name(task, CHAT_PROOF, user));
+        if (roster.since != 0 && state->hidden_until_ms == 0)
+            db_drop(txn, db_name(task, CHAT_PROOF, user));
         out_string(body, user);
         entries[count].user = user;
     }
@@ -162,7 +173,9 @@ static int kick_members(struct task *task, struct slice chat, struct slice by, b
     out_object_end(body);
     if (roster.since != 0) roster_rewrite(txn);
     group_append_event(txn, EVENT_KICK, by, buf_bytes(body));
+    db_if_present(txn, slice_str(CHAT_DELETED));
     err = db_commit(txn);
+    if (err == ERR_REJECTED && txn->outcome.failed == count) return ERR_NOT_FOUND;
     /* Advance `after`. If the first check failed, the first member is already gone and can be
      * skipped. */
     if (err == 0 || (err == ERR_REJECTED && txn->outcome.failed == 0)) {
@@ -181,12 +194,16 @@ static int kick_members(struct task *task, struct slice chat, struct slice by, b
  * updates the other lists when it sees the kick events. */
 int group_finish_deletion(struct task *task, struct slice chat, struct slice by)
 {
-    int err = trim_events(task, chat);
-    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
+    struct group_state state;
+    int err = group_state_read(task, chat, &state);
+    if (err != 0 || !state.deleted) return err == ERR_NO_STREAM ? 0 : err;
+    err = hidden_list_update(task, chat);
+    if (err == 0 && state.hidden_until_ms == 0) err = trim_events(task, chat);
+    if (err != 0) return err;
     struct buf *after = task_buf(task);
     const struct task_block *mark = task_mark(task);
     for (bool first = true; err == 0 || err == ERR_REJECTED; first = false) {
-        err = kick_members(task, chat, by, first, after);
+        err = kick_members(task, &state, by, first, after);
         task_free_since(task, mark);
     }
     if (err != ERR_NOT_FOUND) return err;
@@ -196,16 +213,22 @@ int group_finish_deletion(struct task *task, struct slice chat, struct slice by)
 
 /* ---- archiving, unarchiving and deleting ---- */
 
-static int write_deletion(struct db_txn *txn, const struct group_state *state)
+static void write_deletion(struct db_txn *txn, const struct group_state *state)
 {
     db_if_version(txn, slice_str(KEEP_MS), state->retention_version);
     db_if_version(txn, slice_str(KEEP_HOLD), state->hold_version);
+    db_put(txn, (struct txn_set){.key = slice_str(CHAT_DELETED), .flags = TXN_SET_STAMP});
+    if (!state->deleted && !state->rules.history_all)
+        db_set(txn, slice_str(TOMBSTONE_NO_HISTORY), slice_str(""));
+}
+
+static int write_purge(struct db_txn *txn, const struct group_state *state)
+{
     for (const struct life_cycle *row = stream_kind_of(state->chat)->rows; row->keys != NULL; row++)
         for (const char *const *key = row->keys; *key != NULL; key++)
             if (row->deletion.action == DELETION_WITH_CHANNEL) db_drop(txn, slice_str(*key));
-    db_put(txn, (struct txn_set){.key = slice_str(CHAT_DELETED), .flags = TXN_SET_STAMP});
-    if (!state->rules.history_all) db_set(txn, slice_str(TOMBSTONE_NO_HISTORY), slice_str(""));
-    return tombstone_trim(txn, state->last);
+    int err = state->deleted ? hidden_forget(txn) : 0;
+    return err != 0 ? err : tombstone_trim(txn, state->last);
 }
 
 int group_apply_action(struct task *task, struct group_state *state, enum group_action action,
@@ -213,20 +236,26 @@ int group_apply_action(struct task *task, struct group_state *state, enum group_
 {
     static const enum event_kind EVENTS[] = {[GROUP_ARCHIVE] = EVENT_ARCHIVE,
                                              [GROUP_UNARCHIVE] = EVENT_UNARCHIVE,
-                                             [GROUP_DELETE] = EVENT_GROUP_DELETED};
-    bool deletion = action == GROUP_DELETE, archived = action != GROUP_UNARCHIVE;
-    if (state->deleted)
+                                             [GROUP_DELETE] = EVENT_GROUP_DELETED,
+                                             [GROUP_PURGE] = EVENT_GROUP_DELETED};
+    bool deletion = EVENTS[action] == EVENT_GROUP_DELETED, archived = action != GROUP_UNARCHIVE;
+    if (action == GROUP_DELETE && client_level(task->client) < LEVEL_UNDELETE) action = GROUP_PURGE;
+    if (state->deleted && (action != GROUP_PURGE || state->hidden_until_ms == 0))
         return deletion ? group_finish_deletion(task, state->chat, by) : ERR_NO_STREAM;
     if (deletion && state->held) return ERR_PERM;
     if (!deletion && state->archived == archived) return 0;
 
     struct db_txn *txn = db_txn(task, state->chat);
+    struct slice body = slice_str("{}");
     db_if_version(txn, slice_str(CHAT_KIND), state->version);
     if (role != ROLE_NONE)
         db_if_equals(txn, db_name(task, CHAT_MEMBER, by), slice_str(role_name(role)));
     db_set(txn, slice_str(CHAT_KIND), slice_str(group_kind(state->rules, archived)));
-    int err = deletion ? write_deletion(txn, state) : 0;
-    group_append_event(txn, EVENTS[action], by, slice_str("{}"));
+    if (deletion) write_deletion(txn, state);
+    int err = action == GROUP_PURGE    ? write_purge(txn, state)
+              : action == GROUP_DELETE ? hidden_write(txn, state, &body)
+                                       : 0;
+    group_append_event(txn, EVENTS[action], by, body);
     if (err == 0) err = db_decide(txn);
     if (err != 0) return err;
     state->last = txn->outcome.last;

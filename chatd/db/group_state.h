@@ -1,13 +1,18 @@
 /* chatd/db/group_state.h -- archiving, unarchiving and deleting a group, for chatd and parley.
  *
  *     active <-> archived
- *        \         /
- *          deleted: description dropped -> events trimmed -> members removed -> directory updated
+ *       ^ \       / ^
+ *       |  v     v  |
+ *       +-- hidden -+     description set aside -> members removed -> directory updated
+ *             |
+ *             v
+ *           purged        description dropped -> events trimmed
  *
  * The first step of a deletion archives the group and sets CHAT_DELETED. From then on, nobody can
- * write in the group or join it. That step also appends an event. If the caller dies, the repair
- * job sees the event and finishes the deletion (chatd/outbox/job.h). The garbage collector
- * removes the files, as it does when messages expire.
+ * write in the group or join it. That step also appends an event. If the caller dies, the outbox
+ * job sees the event and finishes the deletion (chatd/outbox/job.h). A hidden group can be brought
+ * back (life_cycle/undelete.h). After a purge, the garbage collector removes the files, as it does
+ * when messages expire.
  * Thread: the task's. Errors: those of chatd/db/db.h. Tests: channels_test. */
 #ifndef CHATD_DB_GROUP_STATE_H_
 #define CHATD_DB_GROUP_STATE_H_
@@ -37,16 +42,19 @@ struct group_state {
     struct slice chat, title, settings;
     struct chat_rules rules;
     bool archived, deleted;
-    bool held;        /* A legal hold or a keep-forever policy forbids deleting the group. */
-    seq_t last;       /* The group's last event. */
-    uint64_t version; /* The version of the CHAT_KIND attribute. */
+    int64_t hidden_until_ms; /* When a hidden group will be purged. Otherwise 0. */
+    bool held;               /* A legal hold or a keep-forever policy forbids deleting the group. */
+    seq_t last;              /* The group's last event. */
+    uint64_t version;        /* The version of the CHAT_KIND attribute. */
     uint64_t retention_version;
     uint64_t hold_version; /* 0 unless the group is under a legal hold. */
 };
 /* Read the group's state. Returns ERR_NO_STREAM if there is no such group. */
 MUST_CHECK int group_state_read(struct task *task, struct slice chat, struct group_state *out);
 
-enum group_action { GROUP_ARCHIVE, GROUP_UNARCHIVE, GROUP_DELETE };
+/* GROUP_DELETE hides the group for a week, or until state->hidden_until_ms if the caller sets that.
+ * Below LEVEL_UNDELETE it is the same as GROUP_PURGE, which also works on a hidden group. */
+enum group_action { GROUP_ARCHIVE, GROUP_UNARCHIVE, GROUP_DELETE, GROUP_PURGE };
 
 /* Perform `action` as the user `by`, unless it is already done, and update state->last. Unless
  * `role` is ROLE_NONE, the user must still have that role when the change commits.

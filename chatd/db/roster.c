@@ -215,6 +215,12 @@ int roster_list(struct task *task, struct slice chat, uint64_t as_of, const stru
     return err;
 }
 
+int roster_list_again(struct task *task, struct slice chat, uint64_t as_of, struct slice user)
+{
+    struct slice key = db_name(task, KEYS_CHAT, chat);
+    return RETRY_CONFLICTS(task, list_once(task, key, as_of, &user, 1, &(bool){false}));
+}
+
 int roster_unlist(struct task *task, struct slice chat, struct slice user)
 {
     struct slice keys = db_name(task, KEYS_STREAM, user), key = db_name(task, KEYS_CHAT, chat);

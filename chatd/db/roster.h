@@ -64,6 +64,9 @@ MUST_CHECK int roster_find_missing(struct task *task, const struct slice users[]
  * has no roster yet, it must check the members instead. */
 MUST_CHECK int roster_list(struct task *task, struct slice chat, uint64_t as_of,
                            const struct slice users[], size_t count, bool missing[]);
+/* Like roster_list for a former member, whose identity need not be usable. */
+MUST_CHECK int roster_list_again(struct task *task, struct slice chat, uint64_t as_of,
+                                 struct slice user);
 /* Remove the chat from the user's list of encrypted chats, unless the user is a member or may be
  * about to join. */
 MUST_CHECK int roster_unlist(struct task *task, struct slice chat, struct slice user);

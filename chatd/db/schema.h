@@ -89,6 +89,13 @@ enum { INTENT_RECORDED = 100 };
 /* Present if the group is deleted. Holds the seq of the deletion as a stamp
  * (chatd/db/group_state.h). */
 #define CHAT_DELETED "deleted"
+/* What undoing a deletion needs (chatd/db/life_cycle/undelete.h). deleted/u/<key> is a copy of the
+ * attribute <key>. */
+#define CHAT_UNDO CHAT_DELETED "/u/"
+#define CHAT_UNDO_UNTIL CHAT_UNDO "until" /* In ms, as text. Present while the group is hidden. */
+#define CHAT_UNDO_SINCE CHAT_UNDO "since" /* Likewise, and until all members are back. */
+/* Lists the hidden groups. A key is a group's id, and its value is CHAT_UNDO_UNTIL. */
+#define HIDDEN_STREAM "sys/deleted"
 
 /* The key in the CHAT_SETTINGS JSON that marks a group direct message. Only the server writes it
  * (chatd/db/group_dm.h). */
@@ -166,28 +173,29 @@ enum { CHAT_IMPORT_KEYS_MAX = 8 }; /* The limit for scanning all CHAT_IMPORT key
 #define IMPORTED_TAG "@at/"
 
 /* Record kinds: X(number, constant, name in the protocol). */
-#define EVENT_TABLE(X)            \
-    X(1, MSG, "msg")              \
-    X(2, EDIT, "edit")            \
-    X(3, DEL, "del")              \
-    X(4, REACT, "react")          \
-    X(5, PIN, "pin")              \
-    X(10, JOIN, "join")           \
-    X(11, LEAVE, "leave")         \
-    X(12, KICK, "kick")           \
-    X(13, TITLE, "title")         \
-    X(14, SETTINGS, "settings")   \
-    X(15, ROLE, "role")           \
-    X(16, OWNER, "owner")         \
-    X(17, BAN, "ban")             \
-    X(18, UNBAN, "unban")         \
-    X(19, ENCRYPT, "encrypt")     \
-    X(20, CALL, "call")           \
-    X(21, TOLD, "told")           \
-    X(22, TOPIC, "topic")         \
-    X(23, ARCHIVE, "archive")     \
-    X(24, UNARCHIVE, "unarchive") \
-    X(25, GROUP_DELETED, "delete")
+#define EVENT_TABLE(X)             \
+    X(1, MSG, "msg")               \
+    X(2, EDIT, "edit")             \
+    X(3, DEL, "del")               \
+    X(4, REACT, "react")           \
+    X(5, PIN, "pin")               \
+    X(10, JOIN, "join")            \
+    X(11, LEAVE, "leave")          \
+    X(12, KICK, "kick")            \
+    X(13, TITLE, "title")          \
+    X(14, SETTINGS, "settings")    \
+    X(15, ROLE, "role")            \
+    X(16, OWNER, "owner")          \
+    X(17, BAN, "ban")              \
+    X(18, UNBAN, "unban")          \
+    X(19, ENCRYPT, "encrypt")      \
+    X(20, CALL, "call")            \
+    X(21, TOLD, "told")            \
+    X(22, TOPIC, "topic")          \
+    X(23, ARCHIVE, "archive")      \
+    X(24, UNARCHIVE, "unarchive")  \
+    X(25, GROUP_DELETED, "delete") \
+    X(26, UNDELETE, "undelete")
 
 enum event_kind {
     EVENT_NONE,
@@ -733,9 +741,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define RECORD_FRONT_END "f/"
 #define RECORD_BACKUP_FOLDER "repository/" /* A kind of record (chatd/health/records.h). */
 #define RECORD_BUCKET "x/"
-#define RECORD_TRIAL "t/" /* Something that has worked once. Its names are the next two. */
-#define TRIAL_ALERT "alert"
-#define TRIAL_SITE "site"
+#define RECORD_TRIAL "t/"   /* Something that has worked once (chatd/health/records.h). */
 #define RECORD_UPGRADE "u/" /* Its only name is the next one. */
 #define UPGRADE_WAITING "waiting"
 

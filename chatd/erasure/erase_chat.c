@@ -8,6 +8,7 @@
 #include "chatd/db/hold.h"
 #include "chatd/db/outbox/queue.h"
 #include "chatd/db/timers.h"
+#include "chatd/db/tombstone.h"
 #include "chatd/erasure/erase.h"
 #include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
@@ -34,13 +35,26 @@ bool erase_field_is_user(const struct erasure *erasure, struct slice object, con
            slice_equal(slice_range(value, 1, value.len - 1), erasure->user);
 }
 
+/* Otherwise, undeleting the group would bring the user back. */
+static int erase_tombstone(struct task *task, struct slice chat, struct slice user)
+{
+    struct slice key = db_name(task, TOMBSTONE_MEMBER, user);
+    struct item_view item;
+    int err = db_get(task, chat, key, &item);
+    if (err != 0 || item.version == 0) return err;
+    struct db_txn *txn = db_txn(task, chat);
+    db_drop(txn, key);
+    return sync_commit(txn);
+}
+
 int erase_membership(struct erasure *erasure, struct slice chat)
 {
     if (chat_parse(chat, NULL, NULL) != CHAT_GROUP) return 0;
     struct task *task = erasure->task;
     struct slice user = erasure->user, key = db_name(task, CHAT_MEMBER, user);
     struct item_view member;
-    int err = db_get(task, chat, key, &member);
+    int err = erase_tombstone(task, chat, user);
+    if (err == 0) err = db_get(task, chat, key, &member);
     if (err != 0 || member.version == 0) return err;
     struct db_txn *txn = db_txn(task, chat);
     db_if_present(txn, key);
@@ -49,7 +63,7 @@ int erase_membership(struct erasure *erasure, struct slice chat)
         txn, EVENT_KICK, slice_str("operator"),
         task_format(task, "{\"users\":[\"%.*s\"]}", (int)user.len, (char *)user.data));
     err = sync_commit_removal(txn, user);
-    return err == ERR_REJECTED ? 0 : err;
+    return err == ERR_REJECTED ? erase_tombstone(task, chat, user) : err;
 }
 
 bool erase_covers(const struct erasure *erasure, const struct record_view *record)

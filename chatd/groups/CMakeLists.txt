@@ -10,4 +10,5 @@ target_sources(parley_chat PRIVATE
   op_join.c
   op_members.c
   op_owner.c
+  op_undelete.c
   unique_title.c)

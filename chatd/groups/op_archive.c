@@ -122,7 +122,8 @@ const struct op_row ARCHIVE_OPS[] = {
      .run = op_chat_delete,
      .allow = ALLOW(OWNER, OWNER, NOBODY, "only the owner can delete a group"),
      .does = "[Deletes](PROTOCOL.md#archiving-and-deleting) a group with all its messages and "
-             "files, permanently. Its owner may do this. So may administrators of the "
+             "files, which `chat.undelete` can undo for 7 days. Its owner may do this. So may "
+             "administrators of the "
              "organization, if the group is open or they are members. Repeating the request "
              "afterwards returns 404.",
      .fields = FIELDS(GROUP_FIELD),

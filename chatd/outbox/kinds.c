@@ -13,6 +13,7 @@
 #include "chatd/db/directory.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/hold.h"
+#include "chatd/db/life_cycle/undelete.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/timers.h"
@@ -64,6 +65,12 @@ static int finish_deletion(struct task *task, const struct intent *intent)
     return group_finish_deletion(task, intent->stream, intent->value);
 }
 
+/* The value is the user who undeleted the group. */
+static int finish_undeletion(struct task *task, const struct intent *intent)
+{
+    return group_finish_undeletion(task, intent->stream, intent->value);
+}
+
 /* Users who have left an encrypted group no longer need it on their list for the fence. */
 static int unlist_encrypted(struct task *task, struct slice chat, const struct list_entry entries[],
                             size_t count)
@@ -78,12 +85,13 @@ static int unlist_encrypted(struct task *task, struct slice chat, const struct l
     return err;
 }
 
-/* The value is a u8 that is 1 for a join, the event's seq, and then the users. */
+/* The value is a u8 that is 1 or LISTING_RETURNED for a join, the event's seq, and then the users.
+ */
 static int finish_lists(struct task *task, const struct intent *intent)
 {
     struct list_entry entries[LIST_USERS_MAX];
     struct reader r = reader_of(intent->value);
-    struct listing listing = {.member = read_u8(&r) != 0};
+    struct listing listing = {.member = read_u8(&r)};
     size_t count = 0;
     listing.seq = read_varint(&r);
     while (count < LIST_USERS_MAX && reader_left(&r) > 0 && !r.failed)
@@ -100,6 +108,7 @@ static const struct intent_kind DELETION_INTENT = {"deletion", .run = finish_del
 static const struct intent_kind FENCE_INTENT = {"fence", .run = finish_fence};
 static const struct intent_kind FILES_INTENT = {"files", .run = finish_files};
 static const struct intent_kind LISTS_INTENT = {"lists", .run = finish_lists};
+static const struct intent_kind UNDELETION_INTENT = {"undeletion", .run = finish_undeletion};
 
 /* ---- the tables ---- */
 
@@ -130,6 +139,7 @@ static const struct intent_kind *const KINDS[] = {
     &SIGN_UP_INTENT,        /* From a redeemed invitation to its account. */
     &SUBSCRIBER_INTENT,     /* To the list of users who get notifications. */
     &TIMERS_INTENT,         /* From a timer or status to the index of due times. */
+    &UNDELETION_INTENT,     /* To an undeleted group's members. */
     &WELCOME_INTENT,        /* From a new account to its first channels. */
 };
 
@@ -187,8 +197,9 @@ static void emit_lists(struct source *source)
     struct slice body = event_body(record);
     json_t *tree = json_loadb(body.data, body.len, 0, NULL);
     const json_t *users = json_object_get(tree, "users");
+    bool returned = json_is_true(json_object_get(tree, "returned"));
     for (size_t first = 0; first < json_array_size(users); first += LIST_USERS_MAX) {
-        buf_u8(&source->value, record->kind == EVENT_JOIN);
+        buf_u8(&source->value, returned ? LISTING_RETURNED : record->kind == EVENT_JOIN);
         buf_varint(&source->value, record->seq);
         for (size_t i = first; i < first + LIST_USERS_MAX && i < json_array_size(users); i++) {
             struct slice user = json_slice(json_array_get(users, i));
@@ -212,9 +223,9 @@ static void emit_for_chat(struct source *source, enum chat_kind chat)
     if (kind == EVENT_TITLE || kind == EVENT_SETTINGS || record->seq == 1)
         emit(source, &DIRECTORY_INTENT, 0);
     if (kind == EVENT_JOIN || kind == EVENT_LEAVE || kind == EVENT_KICK) emit_lists(source);
-    if (kind == EVENT_GROUP_DELETED) {
+    if (kind == EVENT_GROUP_DELETED || kind == EVENT_UNDELETE) {
         buf_append(&source->value, event_user(record));
-        emit(source, &DELETION_INTENT, 0);
+        emit(source, kind == EVENT_UNDELETE ? &UNDELETION_INTENT : &DELETION_INTENT, 0);
     }
 }
 

@@ -69,6 +69,7 @@ static const struct line {
     {"chat.archive", NULL, "archived {on} {how}"},
     {"chat.unarchive", NULL, "unarchived {on} {how}"},
     {"chat.delete", NULL, "deleted the channel {on} {how}"},
+    {"chat.undelete", NULL, "brought back the channel {on} {how}"},
     {"hold.add", "end-to-end encrypted",
      "placed a legal hold on {on}, which is end-to-end encrypted"},
     {"hold.add", NULL, "placed a legal hold on {on}"},

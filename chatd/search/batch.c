@@ -167,9 +167,12 @@ static void set_title(struct chat_changes *changes, struct slice title)
 static void apply_description_event(struct chat_changes *changes, const struct record_view *record)
 {
     struct slice settings;
-    if (record->kind == EVENT_SETTINGS && scan_member(event_body(record), "settings", &settings))
+    if ((record->kind == EVENT_SETTINGS || record->kind == EVENT_UNDELETE) &&
+        scan_member(event_body(record), "settings", &settings))
         set_settings(changes, settings);
-    if (record->kind != EVENT_TITLE) return;
+    if (record->kind != EVENT_TITLE && record->kind != EVENT_GROUP_DELETED &&
+        record->kind != EVENT_UNDELETE)
+        return;
     set_title(changes, slice_str(""));
     string_put(event_body(record), "title", &changes->title);
 }
@@ -228,6 +231,7 @@ void chat_changes_init(struct chat_changes *changes, const struct batch_chat *ch
 {
     struct slice items = buf_bytes(&chat->description), rows = buf_bytes(&chat->records);
     struct buf list = {0};
+    bool follows_events = chat->description.len == 0;
     *changes = (struct chat_changes){.last = chat->last};
     for (struct item_view item; next_item(&items, &item);) {
         if (slice_is(item.key, CHAT_SETTINGS)) set_settings(changes, item.value);
@@ -235,8 +239,8 @@ void chat_changes_init(struct chat_changes *changes, const struct batch_chat *ch
     }
     for (struct record_view record; next_record(&rows, &record);) {
         if (record.seq > changes->last) changes->last = record.seq;
-        if (!chat->history && chat->description.len == 0) apply_description_event(changes, &record);
-        if (record.kind == EVENT_GROUP_DELETED) set_title(changes, slice_str(""));
+        follows_events |= record.kind == EVENT_GROUP_DELETED || record.kind == EVENT_UNDELETE;
+        if (!chat->history && follows_events) apply_description_event(changes, &record);
         add_change(&list, &record);
     }
     changes->messages = (void *)list.data;

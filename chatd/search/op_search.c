@@ -144,17 +144,7 @@ static int resolve_name(struct rpc *rpc, struct search *search, unsigned name)
     return err != 0 && err != ERR_NOT_FOUND ? err : add_named_users(rpc->task, search, name, text);
 }
 
-static int list_chats(struct rpc *rpc, struct buf *out)
-{
-    struct db_scan *scan = db_scan(
-        rpc->task, query_attributes(rpc->user_stream, slice_str(USER_CHAT), CHATS_PER_READ));
-    struct item_view item;
-    for (unsigned count = 0; count < CHATS_MAX && db_next_item(scan, &item); count++)
-        item_encode(&item, out);
-    return scan->err;
-}
-
-/* For a search in one chat, build a one-entry chat list from the user's membership in that chat. */
+/* Append an entry to a chat list that is built from the user's membership in that chat. */
 static int list_one_chat(struct rpc *rpc, struct slice chat, struct buf *out)
 {
     struct item_view item;
@@ -168,6 +158,23 @@ static int list_one_chat(struct rpc *rpc, struct slice chat, struct buf *out)
                            .value = listing_encode((struct listing){true, member.joined}, listing)};
     item_encode(&item, out);
     return 0;
+}
+
+static int list_chats(struct rpc *rpc, struct buf *out)
+{
+    struct db_scan *scan = db_scan(
+        rpc->task, query_attributes(rpc->user_stream, slice_str(USER_CHAT), CHATS_PER_READ));
+    struct item_view item;
+    for (unsigned count = 0; count < CHATS_MAX && db_next_item(scan, &item); count++) {
+        struct listing listing;
+        int err = 0;
+        if (listing_decode(item.value, &listing) == 0 && listing.member == LISTING_RETURNED)
+            err = list_one_chat(rpc, slice_from(item.key, strlen(USER_CHAT)), out);
+        else
+            item_encode(&item, out);
+        if (err != 0 && err != ERR_NO_STREAM) return err;
+    }
+    return scan->err;
 }
 
 /* ---- the index ---- */

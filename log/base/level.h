@@ -21,6 +21,7 @@ enum {
 
     LEVEL_LATE_COMMITS = 15, /* Every reset of a consumer is recorded with its owner. */
     LEVEL_REACTOR_TAGS = 15, /* Reactions are tagged by author and message. */
+    LEVEL_UNDELETE = 15,     /* A deleted group keeps its events for a week. */
     LEVEL_REQUESTS = 15,     /* Transactions may have a `request`. */
 
     LEVEL_FLOOR = 14, /* The highest level of the previous release. */

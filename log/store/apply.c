@@ -287,10 +287,8 @@ static void set_do(struct change *c, const struct txn_set *set)
         put_u64(stamped, c->last_after);
         put_u64(stamped + 8, c->ordinal_after);
     }
-    if (stamp) {
-        row.flags = ATTRIBUTE_STAMPED;
-        row.value = (struct slice){stamped, sizeof(stamped)};
-    }
+    if (stamp || set->flags == TXN_SET_STAMPED) row.flags = ATTRIBUTE_STAMPED;
+    if (stamp) row.value = (struct slice){stamped, sizeof(stamped)};
     attribute_row_put(value, &row);
     if (stamp) buf_put(value, set->value.data, set->value.len);
     put_flagged(c, &key, drop ? ROW_DELETED : 0);

@@ -67,7 +67,8 @@ static int check_limits(const struct txn_check *check)
 static int set_limits(const struct txn_set *set)
 {
     bool drop = (set->flags & TXN_SET_DROP) != 0;
-    if (set->flags & ~(TXN_SET_DROP | TXN_SET_STAMP | TXN_SET_KEEP)) return ERR_INVAL;
+    bool stamped = set->flags == TXN_SET_STAMPED && set->value.len >= TXN_STAMP_BYTES;
+    if (!stamped && set->flags & ~(TXN_SET_DROP | TXN_SET_STAMP | TXN_SET_KEEP)) return ERR_INVAL;
     if ((set->flags & TXN_SET_STAMP) && (set->flags & TXN_SET_KEEP)) return ERR_INVAL;
     if (drop && (set->flags != TXN_SET_DROP || set->value.len != 0)) return ERR_INVAL;
     if (set->key.len == 0) return ERR_INVAL;

@@ -61,10 +61,12 @@ struct txn_check {
     uint64_t number;
 };
 
-enum { TXN_SET_DROP = 1, TXN_SET_STAMP = 2, TXN_SET_KEEP = 4, TXN_STAMP_BYTES = 16 };
+enum { TXN_SET_DROP = 1, TXN_SET_STAMP = 2, TXN_SET_KEEP = 4, TXN_SET_STAMPED = 8 };
+enum { TXN_STAMP_BYTES = 16 };
 /* TXN_SET_DROP deletes the attribute. TXN_SET_STAMP stores 16 bytes in front of the value, u64 seq
  * and u64 ordinal of the stream as this transaction leaves it: a member's joining point.
- * TXN_SET_KEEP leaves the stamp as it is, if there is one. */
+ * TXN_SET_KEEP leaves the stamp as it is, if there is one. With TXN_SET_STAMPED, which
+ * needs LEVEL_UNDELETE, the value begins with its stamp. */
 struct txn_set {
     struct slice key;
     struct slice value;

@@ -19,6 +19,14 @@ enum { END_LATER_MS = 1 }; /* Later than this turn, so that trying again at once
 
 /* ---- requests ---- */
 
+static bool is_above_level(struct client *client, const struct txn *txn)
+{
+    for (unsigned i = 0; i < txn->sets_count; i++)
+        if (txn->sets[i].flags == TXN_SET_STAMPED && client_level(client) < LEVEL_UNDELETE)
+            return true;
+    return txn->request.len > 0 && client_level(client) < LEVEL_REQUESTS;
+}
+
 void client_txn(struct client *client, struct client_txn *req)
 {
     const struct txn *txn = req->txn;
@@ -27,9 +35,7 @@ void client_txn(struct client *client, struct client_txn *req)
     call->expires_ms = req->expires_ms;
     call->identified = txn->request.len > 0;
     wire_txn_begin(0, &call->body);
-    int err = call->identified && client_level(client) < LEVEL_REQUESTS
-                  ? ERR_LEVEL
-                  : txn_encode(txn, &call->body);
+    int err = is_above_level(client, txn) ? ERR_LEVEL : txn_encode(txn, &call->body);
     if (!call_admit(call, err, 0, req->deadline_ms)) return;
     if (call->payer != NULL)
         meter_charge(client, call->payer,

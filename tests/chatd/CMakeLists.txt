@@ -571,6 +571,11 @@ virtual_test(timers_test parley_chat
   timing/scene.c
   timing/timers_test.c)
 target_link_options(timers_test PRIVATE LINKER:--wrap=client_query,--wrap=db_commit,--wrap=timers_wake)
+virtual_test(hidden_groups_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/hidden_groups_test.c
+  timing/scene.c)
 virtual_test(repeating_test parley_chat
   lib/browser.c
   lib/people.c

@@ -417,6 +417,8 @@ const GROUPS = {
     },
     'chat.archive': inOwnGroup([['chat.archive'], ['chat.unarchive']]),
     'chat.unarchive': inOwnGroup([['chat.unarchive']]),
+    'chat.undelete': inOwnGroup([['chat.delete'], ['chat.undelete']]),
+    'chat.deleted': repeated('chat.deleted', {}, admin),
     'chat.delete': {
         async run(f) {
             const connection = await f.user.connect();

@@ -222,7 +222,7 @@ static bool do_set(struct model_stream *s, const struct txn *txn, const struct t
     item->view.value = copy_of(buf_bytes(&value));
     item->view.dropped = set->flags & TXN_SET_DROP;
     item->view.version = version;
-    item->stamped = keeps || (set->flags & TXN_SET_STAMP);
+    item->stamped = keeps || (set->flags & (TXN_SET_STAMP | TXN_SET_STAMPED));
     buf_free(&value);
     return true;
 }

@@ -176,6 +176,9 @@ static void draw_txn(struct play *p, struct parts *t)
         static const uint8_t FLAGS[] = {0, TXN_SET_DROP, TXN_SET_STAMP, TXN_SET_KEEP};
         t->sets[i] = (struct txn_set){.key = name(p, "m/", 5), .flags = FLAGS[draw(p, 4)]};
         if (t->sets[i].flags != TXN_SET_DROP) t->sets[i].value = name(p, "v", 2);
+        if (t->sets[i].flags == TXN_SET_STAMP && i == 1)
+            t->sets[i] =
+                (struct txn_set){t->sets[i].key, slice_str("16 bytes a stampv0"), TXN_SET_STAMPED};
     }
     for (unsigned i = 0; i < t->txn.advances_count; i++) {
         struct txn_advance *a = &t->advances[i];

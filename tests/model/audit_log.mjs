@@ -24,7 +24,7 @@ const ALWAYS = {
     'admin.set': 'org.people',
     'retention.set': 'keep',
     // By anyone.
-    ...sameNames('chat.delete', 'command.add', 'keys.secret'),
+    ...sameNames('chat.delete', 'chat.undelete', 'command.add', 'keys.secret'),
     'hook.new': 'hook.add',
     'webhook.add': 'hook.add',
     'me.passkey.new': 'passkey.add',

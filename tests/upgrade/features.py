@@ -316,7 +316,7 @@ class GroupDirectMessages(Feature):
         self.assert_refused(ann, expired, "chat.set", {"settings": PUBLIC})
         ann.do("chat.set", c=ordinary, settings=PUBLIC)
 
-        self.site.parley("chat", "delete", self.saved["deleted"], "--yes").ok()
+        self.site.parley("chat", "delete", self.saved["deleted"], "--now", "--yes").ok()
         for chat in self.saved["deleted"], named, direct(ann, ben):
             copy = self.json("chat", "restore", *self.site.backup, chat, "--salvage")["c"]
             self.assertEqual((set(roles(ann, copy).values()), texts(ann, copy)[0]), ({"member"}, "secret"))

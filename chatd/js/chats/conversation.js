@@ -25,7 +25,7 @@ const RECENT_MAX = 64;
 const AGAIN_MS = 1000;
 const HELD_MS = 10000; // So long messages wait for the files of one before them.
 const MARKS_MEMBERS_MAX = 256; // The server pushes marks in groups up to this size.
-const INFO_EVENTS = new Set(['title', 'settings', 'topic', 'archive', 'unarchive']);
+const INFO_EVENTS = new Set(['title', 'settings', 'topic', 'archive', 'unarchive', 'undelete']);
 const MEMBER_EVENTS = new Set(['join', 'leave', 'kick', 'role', 'owner']);
 
 export class Conversation {
@@ -327,16 +327,22 @@ export class Conversation {
     learned() {
         const { me, dev } = this.client;
         let ours = false;
+        let deletedAt = 0;
         for (const ev of this.chat.takeNews()) {
             const { b } = wireOf(ev);
             if (ev.u === me && ev.d === dev) ours = this.outbox.saw(ev.n, ev.k, b, ev.s) || ours;
             this.applyToGroup(ev);
             // A reaction or pin was deleted that the server had folded into an older message.
             if (ev.k === 'del' && ev.b?.of < this.chat.lo) this.past.clear();
-            if (ev.k === 'delete') {
-                this.chat.forget(ev.s);
-                this.past.clear();
+            if (ev.k === 'delete') deletedAt = ev.s;
+            if (ev.k === 'undelete') {
+                deletedAt = 0;
+                this.chat.first = 1; // The next page of history corrects it.
             }
+        }
+        if (deletedAt) {
+            this.chat.forget(deletedAt);
+            this.past.clear();
         }
         this.outbox.covered(this.chat.last);
         if (ours) this.save();

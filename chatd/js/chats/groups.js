@@ -149,7 +149,12 @@ export class Groups {
         return this.change('chat.unarchive', c, {});
     }
 
-    /** Delete a group with all its messages, for good. @param {string} c */
+    /** Bring back a group within 7 days of `delete`. @param {string} c */
+    async undelete(c) {
+        await this.client.session.request('chat.undelete', { c });
+    }
+
+    /** Delete a group with all its messages. @param {string} c */
     async delete(c) {
         await this.client.session.request('chat.delete', { c });
     }

@@ -12,8 +12,8 @@ const REPEAT_MS = 60000; // Within this time, repeating an unanswered write coun
 export const IDENTIFIED = new Set(
     `action admin.set bot.add bot.adopt bot.remove chat.add chat.archive chat.ban chat.delete
     chat.encrypt chat.join chat.kick chat.leave chat.mine chat.new chat.owner chat.role chat.set
-    chat.thread chat.unarchive chat.unban command command.add emoji.add emoji.remove file.new
-    hook.new invite.end invite.new keys.backup keys.claim keys.identity keys.remove keys.secret
+    chat.thread chat.unarchive chat.unban chat.undelete command command.add emoji.add emoji.remove
+    file.new hook.new invite.end invite.new keys.backup keys.claim keys.identity keys.remove keys.secret
     keys.send keys.sign keys.upload me.block me.device.drop me.passkey.drop me.passkey.new
     me.password me.photo me.prefs me.session.end me.set me.unblock mention.mark mention.send
     org.set push.add push.drop push.set push.test report report.close report.delete retention.set

@@ -127,6 +127,7 @@ const WORDS = new Map([
     ['chat.restore', ({ on }) => t('Restored {on} from a backup', { on })],
     // A deleted channel has no title left to look up, so the entry has it.
     ['chat.delete', ({ on, how }) => t('Deleted the channel {on}', { on: how || on })],
+    ['chat.undelete', ({ on }) => t('Brought back the channel {on}', { on })],
     ['stream.reset', ({ on }) => t('Changed a consumer of {on}', { on })],
     ['stream.read', ({ on }) => t('Read {on}', { on })],
     ['stream.append', ({ on }) => t('Posted in {on}', { on })],

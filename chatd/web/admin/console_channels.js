@@ -1,7 +1,7 @@
-/* console_channels.js -- the public channels: retention, export, archiving and deleting. */
+/* console_channels.js -- the public channels: retention, export, archiving, deleting and undeleting. */
 
 import { confirmDialog, emptyState, exportChat, glyph, html, t, tn } from './console_kit.js';
-import { hint, labeled, labeledName, NamesField, toast } from './console_kit.js';
+import { dateAndTime, hint, labeled, labeledName, NamesField, toast } from './console_kit.js';
 import { attempt, entry, formDialog, List, named, rowMenu, select } from './console_parts.js';
 import {
     retentionChoices,
@@ -77,6 +77,32 @@ export function channelsScreen(app) {
         const { groups, next } = await client.groups.browse(q, { from, archived: true, limit: 50 });
         return { items: groups, next };
     });
+    const deleted = new List(app, async (_, from) => {
+        const { groups, next } = await client.session.request('chat.deleted', { from });
+        return { items: groups, next };
+    });
+    /** @param {{c: string, title: string, until: number}} channel */
+    const deletedRow = (channel) => {
+        const undelete = async () => {
+            await client.groups.undelete(channel.c).catch((refusal) => {
+                if (refusal.t !== 'TAKEN') throw refusal;
+                throw new Error(t('Another channel has this name now. Rename that one first.'));
+            });
+            deleted.remove(channel);
+            list.pager.reload();
+        };
+        return entry(
+            glyph('bin'),
+            channel.title,
+            [t('Kept until {date}', { date: dateAndTime(channel.until) })],
+            rowMenu(channel.title, () => [{ label: t('Bring back'), act: attempt(app, undelete) }]),
+        );
+    };
+    const deletedSection = () =>
+        deleted.pager.items.length === 0
+            ? ''
+            : html`<h3>${t('Recently deleted')}</h3>
+                  ${deleted.render(t('Recently deleted'), deletedRow, '')}`;
     /** @param {OpenGroup} channel */
     const actions = (channel) => {
         const { c, title, archived, member } = channel;
@@ -85,12 +111,14 @@ export function channelsScreen(app) {
             channel.archived = !archived;
         };
         const remove = async () => {
-            const question = t('Delete {name} and all its messages? This cannot be undone.', {
-                name: `#${title}`,
-            });
+            const question = t(
+                'Delete {name} and all its messages? You can undo this for 7 days.',
+                { name: `#${title}` },
+            );
             if (!(await confirmDialog(question, t('Delete channel')))) return;
             await client.groups.delete(c);
             list.remove(channel);
+            deleted.pager.reload();
         };
         return [
             {
@@ -123,6 +151,7 @@ export function channelsScreen(app) {
     const render = () =>
         html`<div class="toolbar">${list.search(t('Search channels'))}</div>
             <p class="quiet-text">${t('Private channels are visible only to their members.')}</p>
-            ${list.render(t('Channels'), row, emptyState('hash', t('No results')))}`;
-    return { render, close: () => list.pager.stop() };
+            ${list.render(t('Channels'), row, emptyState('hash', t('No results')))}
+            ${deletedSection()}`;
+    return { render, close: () => [list, deleted].forEach(({ pager }) => pager.stop()) };
 }

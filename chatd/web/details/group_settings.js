@@ -116,7 +116,7 @@ export function lifecycleCommands(app, one) {
     };
     const remove = async () => {
         const question = t(
-            'Delete {channel} and all its messages for everyone? This cannot be undone.',
+            'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.',
             { channel },
         );
         if (!(await confirmDialog(question, t('Delete')))) return;

@@ -94,6 +94,8 @@ export default {
     'Another app is using your microphone.': 'يستخدم تطبيق آخر الميكروفون.',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
         'اتصل متصفح آخر على أنه هذا الجهاز. لا تزال رسائلك غير المرسلة محفوظة في هذا المتصفح.',
+    'Another channel has this name now. Rename that one first.':
+        'توجد الآن قناة أخرى بهذا الاسم. غيّر اسمها أولًا.',
     'Answer': 'رد',
     'Answer with video': 'الرد بالفيديو',
     'Answered on another device.': 'تم الرد من جهاز آخر.',
@@ -303,6 +305,8 @@ export default {
         'لم يستجب {bot}. تحقق مما إذا نُفّذ الإجراء قبل المحاولة مجددًا.',
     '{bot}, only to you: {text}': '{bot}، لك فقط: {text}',
     'Bots': 'البوتات',
+    'Bring back': 'استعادة',
+    'Brought back the channel {on}': 'استعاد القناة {on}',
     'Browse channels': 'تصفح القنوات',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'لا تسمح المتصفحات بالوصول إلى الميكروفون والكاميرا إلا في الصفحات الآمنة. افتح هذه الصفحة عبر HTTPS، أو عبر localhost على الخادم نفسه.',
@@ -467,11 +471,11 @@ export default {
     'Default notifications': 'الإشعارات الافتراضية',
     'Delete': 'حذف',
     'Delete channel': 'حذف القناة',
-    'Delete {channel} and all its messages for everyone? This cannot be undone.':
-        'هل تريد حذف {channel} وكل رسائلها لدى الجميع؟ لا يمكن التراجع عن ذلك.',
+    'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
+        'هل تريد حذف {channel} وكل رسائلها لدى الجميع؟ يمكن لمسؤول التراجع عن ذلك خلال 7 أيام.',
     'Delete message': 'حذف الرسالة',
-    'Delete {name} and all its messages? This cannot be undone.':
-        'هل تريد حذف {name} وكل رسائلها؟ لا يمكن التراجع عن ذلك.',
+    'Delete {name} and all its messages? You can undo this for 7 days.':
+        'هل تريد حذف {name} وكل رسائلها؟ يمكنك التراجع عن ذلك خلال 7 أيام.',
     'Delete section': 'حذف القسم',
     'Delete this draft?': 'هل تريد حذف هذه المسودة؟',
     'Delete this message for everyone?': 'هل تريد حذف هذه الرسالة لدى الجميع؟',
@@ -728,6 +732,7 @@ export default {
     'Keep current account': 'الاحتفاظ بالحساب الحالي',
     'Keep messages': 'الاحتفاظ بالرسائل',
     Help: 'المساعدة',
+    'Kept until {date}': 'محفوظة حتى {date}',
     'Keyboard shortcuts': 'اختصارات لوحة المفاتيح',
     '{keys} to send': '{keys} للإرسال',
     'Language': 'اللغة',
@@ -1309,6 +1314,7 @@ export default {
     'Read {on}': 'قرأ {on}',
     'Read receipts': 'مؤشرات القراءة',
     'read-only': 'قراءة فقط',
+    'Recently deleted': 'المحذوفة مؤخرًا',
     'Recently used': 'المستخدمة مؤخرًا',
     'Recovery code': 'رمز الاسترداد',
     'Recovery codes': 'رموز الاسترداد',
@@ -1894,6 +1900,7 @@ export default {
     '{who} archived the channel': 'أرشف {who} القناة',
     '{who} banned {names}': 'تم منع {names} من الانضمام بواسطة {who}',
     '{who} banned you': 'منعك {who} من الانضمام',
+    '{who} brought back the channel': 'استعاد {who} القناة',
     '{who} called': 'اتصل {who}',
     '{who} changed the channel settings': 'غيّر {who} إعدادات القناة',
     '{who} changed the role of {names}': 'غيّر {who} دور {names}',

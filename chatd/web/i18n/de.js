@@ -99,6 +99,8 @@ export default {
     'Another app is using your microphone.': 'Eine andere App verwendet dein Mikrofon.',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
         'Ein anderer Browser hat sich als dieses Gerät verbunden. Deine nicht gesendeten Nachrichten sind weiterhin in diesem Browser gespeichert.',
+    'Another channel has this name now. Rename that one first.':
+        'Ein anderer Channel hat jetzt diesen Namen und muss zuerst umbenannt werden.',
     'Answer': 'Annehmen',
     'Answer with video': 'Mit Video annehmen',
     'Answered on another device.': 'Auf einem anderen Gerät angenommen.',
@@ -323,6 +325,8 @@ export default {
         '{bot} hat nicht geantwortet. Prüfe vor einem neuen Versuch, ob die Aktion ausgeführt wurde.',
     '{bot}, only to you: {text}': '{bot}, nur an dich: {text}',
     'Bots': 'Bots',
+    'Bring back': 'Zurückholen',
+    'Brought back the channel {on}': 'Hat den Channel {on} zurückgeholt',
     'Browse channels': 'Channels durchsuchen',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'Browser erlauben den Zugriff auf Mikrofon und Kamera nur auf sicheren Seiten. Öffne diese Seite über HTTPS oder auf dem Server selbst über localhost.',
@@ -496,11 +500,11 @@ export default {
     'Default notifications': 'Standardbenachrichtigungen',
     'Delete': 'Löschen',
     'Delete channel': 'Channel löschen',
-    'Delete {channel} and all its messages for everyone? This cannot be undone.':
-        '{channel} und alle Nachrichten darin für alle löschen? Das lässt sich nicht rückgängig machen.',
+    'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
+        '{channel} und alle Nachrichten darin für alle löschen? Ein Administrator kann das 7 Tage lang rückgängig machen.',
     'Delete message': 'Nachricht löschen',
-    'Delete {name} and all its messages? This cannot be undone.':
-        '{name} mit allen Nachrichten löschen? Das lässt sich nicht rückgängig machen.',
+    'Delete {name} and all its messages? You can undo this for 7 days.':
+        '{name} mit allen Nachrichten löschen? Das lässt sich 7 Tage lang rückgängig machen.',
     'Delete section': 'Abschnitt löschen',
     'Delete this draft?': 'Diesen Entwurf löschen?',
     'Delete this message for everyone?': 'Diese Nachricht für alle löschen?',
@@ -759,6 +763,7 @@ export default {
     'Keep current account': 'Aktuelles Konto behalten',
     'Keep messages': 'Nachrichten aufbewahren',
     Help: 'Hilfe',
+    'Kept until {date}': 'Aufbewahrt bis {date}',
     'Keyboard shortcuts': 'Tastenkombinationen',
     '{keys} to send': '{keys} zum Senden',
     'Language': 'Sprache',
@@ -1226,6 +1231,7 @@ export default {
     'Read {on}': 'Hat {on} gelesen',
     'Read receipts': 'Lesebestätigungen',
     'read-only': 'nur Lesezugriff',
+    'Recently deleted': 'Kürzlich gelöscht',
     'Recently used': 'Zuletzt verwendet',
     'Recovery code': 'Wiederherstellungscode',
     'Recovery codes': 'Wiederherstellungscodes',
@@ -1828,6 +1834,7 @@ export default {
     '{who} archived the channel': '{who} hat den Channel archiviert',
     '{who} banned {names}': '{who} hat {names} gesperrt',
     '{who} banned you': '{who} hat dich gesperrt',
+    '{who} brought back the channel': '{who} hat den Channel zurückgeholt',
     '{who} called': '{who} hat angerufen',
     '{who} changed the channel settings': '{who} hat die Channel-Einstellungen geändert',
     '{who} changed the role of {names}': '{who} hat die Rolle für {names} geändert',

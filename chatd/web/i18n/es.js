@@ -97,6 +97,8 @@ export default {
     'Another app is using your microphone.': 'Otra aplicación está usando tu micrófono.',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
         'Otro navegador se ha conectado como este dispositivo. Tus mensajes sin enviar siguen guardados en este navegador.',
+    'Another channel has this name now. Rename that one first.':
+        'Ahora otro canal tiene este nombre. Primero hay que cambiarle el nombre.',
     'Answer': 'Contestar',
     'Answer with video': 'Contestar con vídeo',
     'Answered on another device.': 'Contestada en otro dispositivo.',
@@ -316,6 +318,8 @@ export default {
         '{bot} no ha respondido. Comprueba si ha actuado antes de volver a intentarlo.',
     '{bot}, only to you: {text}': '{bot}, solo para ti: {text}',
     'Bots': 'Bots',
+    'Bring back': 'Recuperar',
+    'Brought back the channel {on}': 'Recuperó el canal {on}',
     'Browse channels': 'Explorar canales',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'Los navegadores solo permiten el acceso al micrófono y a la cámara en páginas seguras. Abre esta página con HTTPS, o en localhost desde el propio servidor.',
@@ -485,11 +489,11 @@ export default {
     'Default notifications': 'Notificaciones predeterminadas',
     'Delete': 'Eliminar',
     'Delete channel': 'Eliminar canal',
-    'Delete {channel} and all its messages for everyone? This cannot be undone.':
-        '¿Eliminar {channel} y todos sus mensajes para todos? No se puede deshacer.',
+    'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
+        '¿Eliminar {channel} y todos sus mensajes para todos? Un administrador puede deshacerlo durante 7 días.',
     'Delete message': 'Eliminar mensaje',
-    'Delete {name} and all its messages? This cannot be undone.':
-        '¿Eliminar {name} y todos sus mensajes? No se puede deshacer.',
+    'Delete {name} and all its messages? You can undo this for 7 days.':
+        '¿Eliminar {name} y todos sus mensajes? Se puede deshacer durante 7 días.',
     'Delete section': 'Eliminar sección',
     'Delete this draft?': '¿Eliminar este borrador?',
     'Delete this message for everyone?': '¿Eliminar este mensaje para todos?',
@@ -747,6 +751,7 @@ export default {
     'Keep current account': 'Mantener la cuenta actual',
     'Keep messages': 'Conservar los mensajes',
     Help: 'Ayuda',
+    'Kept until {date}': 'Se conserva hasta el {date}',
     'Keyboard shortcuts': 'Atajos de teclado',
     '{keys} to send': '{keys} para enviar',
     'Language': 'Idioma',
@@ -1209,6 +1214,7 @@ export default {
     'Read {on}': 'Leyó {on}',
     'Read receipts': 'Confirmaciones de lectura',
     'read-only': 'solo lectura',
+    'Recently deleted': 'Eliminados recientemente',
     'Recently used': 'Usados recientemente',
     'Recovery code': 'Código de recuperación',
     'Recovery codes': 'Códigos de recuperación',
@@ -1802,6 +1808,7 @@ export default {
     '{who} archived the channel': '{who} archivó el canal',
     '{who} banned {names}': '{who} expulsó a {names}',
     '{who} banned you': '{who} te expulsó',
+    '{who} brought back the channel': '{who} recuperó el canal',
     '{who} called': '{who} llamó',
     '{who} changed the channel settings': '{who} cambió los ajustes del canal',
     '{who} changed the role of {names}': '{who} cambió el rol a {names}',

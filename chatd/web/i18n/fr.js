@@ -99,6 +99,8 @@ export default {
     'Another app is using your microphone.': 'Une autre application utilise votre micro.',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
         'Un autre navigateur s’est connecté sous l’identité de cet appareil. Vos messages non envoyés sont toujours enregistrés dans ce navigateur.',
+    'Another channel has this name now. Rename that one first.':
+        'Un autre canal porte maintenant ce nom. Renommez-le d’abord.',
     'Answer': 'Répondre',
     'Answer with video': 'Répondre avec la vidéo',
     'Answered on another device.': 'Appel pris sur un autre appareil.',
@@ -321,6 +323,8 @@ export default {
         '{bot} n’a pas répondu. Vérifiez si l’action a eu lieu avant de réessayer.',
     '{bot}, only to you: {text}': '{bot}, pour vous uniquement : {text}',
     'Bots': 'Bots',
+    'Bring back': 'Rétablir',
+    'Brought back the channel {on}': 'A rétabli le canal {on}',
     'Browse channels': 'Parcourir les canaux',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'Les navigateurs n’autorisent l’accès au micro et à la caméra que sur les pages sécurisées. Ouvrez cette page en HTTPS, ou via localhost sur le serveur lui-même.',
@@ -494,11 +498,11 @@ export default {
     'Default notifications': 'Notifications par défaut',
     'Delete': 'Supprimer',
     'Delete channel': 'Supprimer le canal',
-    'Delete {channel} and all its messages for everyone? This cannot be undone.':
-        'Supprimer {channel} et tous ses messages pour tout le monde\u00a0? Cette action est irréversible.',
+    'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
+        'Supprimer {channel} et tous ses messages pour tout le monde\u00a0? Un administrateur peut annuler cette action pendant 7 jours.',
     'Delete message': 'Supprimer le message',
-    'Delete {name} and all its messages? This cannot be undone.':
-        'Supprimer {name} et tous ses messages\u00a0? Cette action est irréversible.',
+    'Delete {name} and all its messages? You can undo this for 7 days.':
+        'Supprimer {name} et tous ses messages\u00a0? Vous pouvez annuler cette action pendant 7 jours.',
     'Delete section': 'Supprimer la section',
     'Delete this draft?': 'Supprimer ce brouillon\u00a0?',
     'Delete this message for everyone?': 'Supprimer ce message pour tout le monde\u00a0?',
@@ -759,6 +763,7 @@ export default {
     'Keep current account': 'Garder le compte actuel',
     'Keep messages': 'Conserver les messages',
     Help: 'Aide',
+    'Kept until {date}': 'Conservé jusqu’au {date}',
     'Keyboard shortcuts': 'Raccourcis clavier',
     '{keys} to send': '{keys} pour envoyer',
     'Language': 'Langue',
@@ -1239,6 +1244,7 @@ export default {
     'Read {on}': 'A lu {on}',
     'Read receipts': 'Confirmations de lecture',
     'read-only': 'lecture seule',
+    'Recently deleted': 'Supprimés récemment',
     'Recently used': 'Utilisés récemment',
     'Recovery code': 'Code de récupération',
     'Recovery codes': 'Codes de récupération',
@@ -1839,6 +1845,7 @@ export default {
     '{who} archived the channel': '{who} a archivé le canal',
     '{who} banned {names}': '{who} a banni {names}',
     '{who} banned you': '{who} vous a banni',
+    '{who} brought back the channel': '{who} a rétabli le canal',
     '{who} called': '{who} a appelé',
     '{who} changed the channel settings': '{who} a modifié les paramètres du canal',
     '{who} changed the role of {names}': '{who} a changé le rôle de {names}',

@@ -96,6 +96,8 @@ export default {
     'Another app is using your microphone.': '別のアプリがマイクを使用中です。',
     'Another browser has connected as this device. Your unsent messages are still saved in this browser.':
         '別のブラウザがこのデバイスとして接続しました。未送信のメッセージはこのブラウザに保存されています。',
+    'Another channel has this name now. Rename that one first.':
+        'この名前は別のチャンネルで使われています。先にそのチャンネルの名前を変更してください。',
     'Answer': '応答',
     'Answer with video': 'ビデオで応答',
     'Answered on another device.': '別のデバイスで応答しました。',
@@ -316,6 +318,8 @@ export default {
         '{bot}から応答がありません。再試行する前に、実行されたかどうか確認してください。',
     '{bot}, only to you: {text}': '{bot}からあなただけに: {text}',
     'Bots': 'ボット',
+    'Bring back': '復元',
+    'Brought back the channel {on}': 'チャンネル{on}を復元しました',
     'Browse channels': 'チャンネル一覧',
     'Browsers allow microphone and camera access only on secure pages. Open this page over HTTPS, or at localhost on the server itself.':
         'ブラウザは安全なページでのみマイクとカメラへのアクセスを許可します。このページをHTTPSで開くか、サーバー上でlocalhostから開いてください。',
@@ -484,11 +488,11 @@ export default {
     'Default notifications': 'デフォルトの通知',
     'Delete': '削除',
     'Delete channel': 'チャンネルを削除',
-    'Delete {channel} and all its messages for everyone? This cannot be undone.':
-        '{channel}とそのすべてのメッセージを削除しますか？全員の画面から削除されます。この操作は元に戻せません。',
+    'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
+        '{channel}とそのすべてのメッセージを削除しますか？全員の画面から削除されます。管理者は7日間、この操作を元に戻せます。',
     'Delete message': 'メッセージを削除',
-    'Delete {name} and all its messages? This cannot be undone.':
-        '{name}とそのすべてのメッセージを削除しますか？この操作は元に戻せません。',
+    'Delete {name} and all its messages? You can undo this for 7 days.':
+        '{name}とそのすべてのメッセージを削除しますか？この操作は7日間、元に戻せます。',
     'Delete section': 'セクションを削除',
     'Delete this draft?': 'この下書きを削除しますか？',
     'Delete this message for everyone?':
@@ -742,6 +746,7 @@ export default {
     'Keep current account': '現在のアカウントを使う',
     'Keep messages': 'メッセージの保存期間',
     Help: 'ヘルプ',
+    'Kept until {date}': '{date}まで保持',
     'Keyboard shortcuts': 'キーボードショートカット',
     '{keys} to send': '{keys}で送信',
     'Language': '言語',
@@ -1190,6 +1195,7 @@ export default {
     'Read {on}': '{on}を閲覧しました',
     'Read receipts': '既読の状況',
     'read-only': '閲覧のみ',
+    'Recently deleted': '最近削除した項目',
     'Recently used': '最近使った絵文字',
     'Recovery code': 'リカバリーコード',
     'Recovery codes': 'リカバリーコード',
@@ -1779,6 +1785,7 @@ export default {
     '{who} archived the channel': '{who}さんがチャンネルをアーカイブしました',
     '{who} banned {names}': '{who}さんが{names}を参加禁止にしました',
     '{who} banned you': '{who}さんがあなたを参加禁止にしました',
+    '{who} brought back the channel': '{who}がチャンネルを復元しました',
     '{who} called': '{who}さんが発信しました',
     '{who} changed the channel settings': '{who}さんがチャンネルの設定を変更しました',
     '{who} changed the role of {names}': '{who}さんが{names}の権限を変更しました',

@@ -415,6 +415,8 @@ export function systemText({ u, k, b }, me, nameOf = (user) => user) {
             return t('{who} unarchived the channel', { who });
         case 'delete':
             return t('{who} deleted the channel', { who });
+        case 'undelete':
+            return t('{who} brought back the channel', { who });
         case 'role':
             return did(['admin', 'reader'].includes(b?.role) ? b.role : 'role', users);
         case 'owner':

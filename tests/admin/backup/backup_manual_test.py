@@ -7,7 +7,7 @@ import re
 import shutil
 from pathlib import Path
 
-from kit import TOP, at, main, run, write_settings
+from kit import TOP, at, cli, main, run, write_settings
 from with_buckets import WithBuckets
 
 
@@ -20,7 +20,7 @@ class Manual(WithBuckets):
         for example in examples:
             command, _, shown = example.partition("\n")
             if "chat restore" in command:
-                self.alice.do("chat.delete", c=self.party)
+                cli("chat", "delete", "--now", "--yes", self.party).ok()
             printed = run("bash", "-c", command).ok().stdout
             # The page may leave out lines, but not change their order.
             lines = [".*".join(re.escape(part) for part in " ".join(line.split()).split("..."))

@@ -58,7 +58,7 @@ class Objects(WithBuckets):
         ana.send(chat, "by Ana", media=[{"id": removed}, {"id": kept}])
         self.back_up().ok()
         cli("backup", "without-objects").ok()
-        cli("chat", "delete", "--yes", chat).ok()
+        cli("chat", "delete", "--now", "--yes", chat).ok()
         # It collects garbage at once.
         self.assertEqual(cli("user", "erase", "--yes", "u/alice", "--json").json["files"], 1)
         self.parley("chat", "restore", "without-objects", chat, "--cold-bucket-login", "login").want(

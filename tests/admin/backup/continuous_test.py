@@ -62,7 +62,7 @@ class Folder(Machine, MonthlyCase):
         self.alice.ask("chat.set", c=chat, title="Party")
         self.alice.send(chat, "third")
         wait_until_stored()
-        self.parley("chat", "delete", "--yes", chat).ok()
+        self.parley("chat", "delete", "--now", "--yes", chat).ok()
         self.store("after the deletion")
         cli("backup").ok()
         result = self.parley("chat", "restore", "Party", "--json").ok().json

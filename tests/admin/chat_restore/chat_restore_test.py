@@ -30,6 +30,11 @@ class ChatRestore(MonthlyCase):
     def back_up(self, *more):
         cli("backup", "backups", *more).ok()
 
+    def purge(self, chat):
+        """Delete the chat, and end its week to undo."""
+        self.alice.do("chat.delete", c=chat)
+        cli("chat", "delete", "--now", "--yes", chat).ok()
+
     def run_restore(self, *words):
         return self.parley("chat", "restore", "backups", *words)
 
@@ -63,7 +68,7 @@ class ChatRestore(MonthlyCase):
         quote = next({"s": seq, "ts": event["ts"]} for event in self.bob.events(self.chat) if event["s"] == seq)
         self.alice.send(self.chat, b={"text": decoy, "quote": quote})
         self.back_up()
-        self.alice.do("chat.delete", c=self.chat)
+        self.purge(self.chat)
         copy = self.restored(self.chat)["c"]
         quoted, quoting, _ = (event for event in self.alice.events(copy) if event["k"] == "msg")
         self.assertNotEqual(quoted["s"], seq)
@@ -84,7 +89,7 @@ class ChatRestore(MonthlyCase):
         cli("chat", "post", chat, "from the operator").ok()
         before = next(event for event in alice.events(chat, fold=True) if event["s"] == root)
         cli("backup", "s3://safe/all", "--monthly", *options).ok()
-        alice.do("chat.delete", c=chat)
+        self.purge(chat)
         self.cy.do("chat.new", key="replacement", title="Party")
         cli("backup", "s3://safe/all", "--monthly", "--new-folder", *options).ok()
 
@@ -118,7 +123,7 @@ class ChatRestore(MonthlyCase):
             self.alice.send(self.chat, text)
         self.run_restore(self.chat, "--until", "0s", "--dry-run").want(
             "a chat that still exists", 0, "left out: 3 messages and 1 other event", "edited out")
-        self.alice.do("chat.delete", c=self.chat)
+        cli("chat", "delete", "--now", "--yes", self.chat).ok()
         result = self.restored(self.chat)
         self.assertEqual((result["later_messages"], result["later_other_events"]), (3, 1))
 
@@ -133,7 +138,7 @@ class ChatRestore(MonthlyCase):
         bob.send(chat, "by Bob")
         self.back_up()
         bob.send(chat, k="del", re=root)
-        self.parley("chat", "delete", "--yes", chat).ok()
+        self.parley("chat", "delete", "--now", "--yes", chat).ok()
         cli("user", "erase", "--yes", "u/cy").ok()
         result = self.restored(chat)
         copy = result["c"]
@@ -148,7 +153,7 @@ class ChatRestore(MonthlyCase):
         self.bob.send(self.chat, "kept")
         self.back_up()
         self.alice.do("chat.ban", c=self.chat, users=["cy"])  # The restored cluster never learns of this.
-        self.alice.do("chat.delete", c=self.chat)
+        self.purge(self.chat)
         cli("backup", "revocations", "backups").ok()
         self.restore("backups")
         self.run_restore(self.chat).want("a lost tombstone", 1, "removed members could come back", "--salvage")
@@ -167,7 +172,7 @@ class ChatRestore(MonthlyCase):
         fay.do("chat.leave", c=chat)
         alice.do("chat.role", c=chat, users=["bob"], role="reader")
         alice.do("chat.add", c=chat, users=["eve"])
-        alice.do("chat.delete", c=chat)
+        self.purge(chat)
         self.cluster.fronts[1].kill()
         self.cluster.front(1, nodes=at(1), index=Path("index").absolute())
         copy = self.restored(chat)["c"]
@@ -220,7 +225,7 @@ class ChatRestore(MonthlyCase):
         self.assertEqual(texts(self.alice, copy), ["kept"])
         self.assertEqual(self.bob.ask("send", c=copy, key="k", k="msg", b={"text": "hi"})["t"], "DENIED")
         cli("retention", copy, "--default", "--yes").ok()
-        cli("chat", "delete", "--yes", copy).ok()
+        cli("chat", "delete", "--now", "--yes", copy).ok()
         shutil.rmtree(max(Path("backups").glob("2*")) / "revocations")
         refusal = self.parley("chat", "restore", result["folder"], chat)
         refusal.want("unknown deletions", 1, "deleted messages could come back")
@@ -233,7 +238,7 @@ class ChatRestore(MonthlyCase):
         self.back_up()
         self.restore("backups", "--partitions", 4)
         cli("backup", "later").ok()
-        self.alice.do("chat.delete", c=self.chat)
+        self.purge(self.chat)
         # An erasure collects the garbage at once.
         self.assertEqual(cli("user", "erase", "--yes", "u/bob", "--json").json["files"], 1)
         self.assertEqual(self.parley("chat", "restore", "later", "Party", "--dry-run", "--json").json["files"], 1)
@@ -243,7 +248,7 @@ class ChatRestore(MonthlyCase):
     def test_neither_an_interruption_nor_a_node_restart_leaves_duplicates(self):
         chat, said = self.import_old(10000)
         self.back_up()
-        cli("chat", "delete", "--yes", chat).ok()
+        cli("chat", "delete", "--now", "--yes", chat).ok()
 
         def start(build):
             copy = cli("chat", "restore", "backups", chat, "--dry-run", "--json").ok().json["c"]

@@ -229,7 +229,7 @@ class WithAChat(unittest.TestCase):
                     ["org", "visibility", "all"], ["org", "notifications", "text"], ["org", "retention", "--forever"],
                     ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"],
                     ["chat", "owner", chat, "alice"], ["chat", "archive", chat], ["chat", "unarchive", chat],
-                    ["chat", "delete", doomed, "--yes"], ["chat", "restore", f"{new}-backup", doomed],
+                    ["chat", "delete", doomed, "--now", "--yes"], ["chat", "restore", f"{new}-backup", doomed],
                     ["backup", "restore-objects", f"{new}-backup", "--objects", "no-buckets"],
                     ["search", "rebuild", "--no-wait"], ["cluster", "regions", "--round-trip", 0]]
         stream = f"{new}-streams/s"

@@ -193,7 +193,7 @@ class OneChat(Scenario):
         for folder in "hot", "cold":
             helper("backup", WORK / folder)
         self.delete(2)
-        parley("chat", "delete", "--yes", self.red)
+        parley("chat", "delete", "--now", "--yes", self.red)
         for folder, options in ("hot", []), ("cold", CREDENTIALS):
             result = json.loads(parley("chat", "restore", WORK / folder, self.red, *options, "--json"))
             self.chats["copy"] = result["c"]

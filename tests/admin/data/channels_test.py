@@ -293,6 +293,7 @@ class Delete(Channel):
                 self.assertEqual(status(who.ask(op, c=chat, **fields)), 404, (who.id, op))
             until(lambda: chat not in [entry["c"] for entry in who.ask("inbox", limit=100)["chats"]])
             self.assertEqual((self.found(who), self.listed(who, archived=True)), ([], {}))
+        helper("chat", "delete", "--now", "--yes", chat)
         self.assertNotIn(self.word, helper("chat", "tail", chat, "--limit", 100) + helper("chat", "list"))
 
     def test_nothing_is_left_of_a_large_group(self):

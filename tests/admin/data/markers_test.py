@@ -233,6 +233,8 @@ class Markers(unittest.TestCase):
         let_half_a_day_pass(15)
         for op, arguments in self.removals:
             self.ask(op, **arguments)
+            if op == "chat.delete":  # This stands for the end of its week to undo.
+                helper("chat", "delete", "--now", "--yes", arguments["c"], env=faked_clock())
         self.assertEqual(self.in_responses(self.zoe) | self.in_responses(self.alice), set())
         self.restart(17)
         until(lambda: "purged removed" in (DATA / "chatd-1.log").read_text().rpartition("chatd serving")[2])

@@ -233,6 +233,7 @@ static void run_longer_requests(example_runner *run)
     json_decref(hook);
     INTERRUPT(&alice, "retention.set", "{\"kind\":\"groups\",\"days\":400}");
     INTERRUPT(&alice, "chat.delete", "{\"c\":\"<GROUP>\"}");
+    INTERRUPT(&alice, "chat.undelete", "{\"c\":\"<GROUP>\"}");
 }
 
 /* ---- the rounds ---- */

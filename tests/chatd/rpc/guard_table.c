@@ -31,6 +31,7 @@ static const char *const OWN_RULES[][2] = {
     {"chat.archive", "channel admin or administrator"},
     {"chat.unarchive", "channel admin or administrator"},
     {"chat.delete", "channel owner or administrator"},
+    {"chat.undelete", "channel owner or administrator"},
     {"chat.owner", "channel owner; if there is none, channel admin or administrator"},
 };
 

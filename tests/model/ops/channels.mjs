@@ -5,7 +5,7 @@
 import { ifChanged } from '../audit_log.mjs';
 import { chatSettles } from '../barriers.mjs';
 import { expectEqual } from '../findings.mjs';
-import { needsMember, needsRole, notSilenced, refuse } from '../rules.mjs';
+import { needsMember, needsOrgAdmin, needsRole, notSilenced, refuse } from '../rules.mjs';
 import { outsider } from './encryption.mjs';
 
 const WHILE_ARCHIVED = [
@@ -72,6 +72,29 @@ export default {
             await t.request(owner, 'send', { c, key: 'one', k: 'msg', b: { text: 'hello' } });
             await t.request(owner, 'chat.delete', { c }, [], { once: true });
             await t.request(owner, 'hist', { c }, [refuse(404, true, 'deleted')]);
+        },
+    },
+
+    'chat.undelete': {
+        weight: 0.2,
+        async run(t) {
+            const owner = outsider(t);
+            const { c } = await t.request(owner, 'chat.new', { key: 'spared' });
+            await t.request(owner, 'send', { c, key: 'one', k: 'msg', b: { text: 'hello' } });
+            await t.request(owner, 'chat.delete', { c }, [], { once: true });
+            await t.request(owner, 'chat.undelete', { c }, [], { once: true });
+            const { ev } = await t.request(owner, 'hist', { c, from: 1 });
+            const texts = ev.filter(({ k }) => k === 'msg').map(({ b }) => b.text);
+            expectEqual(texts, ['hello'], 'an undeleted channel differs', c);
+        },
+    },
+
+    'chat.deleted': {
+        weight: 0.2,
+        readOnly: true,
+        async run(t, { user = t.choose.actor() }) {
+            const page = await t.request(user, 'chat.deleted', {}, needsOrgAdmin(user));
+            if (page) expectEqual(page.groups, [], 'private deleted channels are listed');
         },
     },
 

@@ -286,7 +286,7 @@ test('a channel is exported as text', async () => {
     assert.doesNotMatch(text, /coins/);
 });
 
-test('a channel gets its own retention, is archived, and is deleted', async () => {
+test('a channel gets its own retention, is archived, deleted and brought back', async () => {
     await openTab('Channels');
     await act('general', 'Message retention');
     await choose('Keep messages', '90 days');
@@ -298,7 +298,12 @@ test('a channel gets its own retention, is archived, and is deleted', async () =
     await row('general').getByText('Archived').waitFor();
     await check('channels');
     await act('general', 'Delete channel', 'Delete channel');
-    await row('general').waitFor({ state: 'detached' });
+    await row('general').getByText('Kept until').waitFor();
+    await check('deleted channels');
+    await act('general', 'Bring back');
+    await row('general').getByText('Archived').waitFor();
+    await act('general', 'Delete channel', 'Delete channel');
+    await row('general').getByText('Kept until').waitFor();
 });
 
 test('the health page names what is wrong', async () => {

@@ -54,6 +54,19 @@ test('any member encrypts a group direct message, and nobody can open its histor
     assert.deepEqual(await carol.read(c, await bob.events(c)), ['<before-join>', 'after']);
 });
 
+test('a group that was deleted and brought back keeps its keys and its limits', async () => {
+    const c = await alice.group(bob);
+    await alice.send(c, 'before');
+    await alice.add(c, carol);
+    await alice.send(c, 'all');
+    await alice.request('chat.delete', { c });
+    await alice.request('chat.undelete', { c });
+    await bob.send(c, 'by Bob');
+    await alice.send(c, 'by Alice');
+    assert.deepEqual(await bob.read(c), ['before', 'all', 'by Bob', 'by Alice']);
+    assert.deepEqual(await carol.read(c), ['<before-join>', 'all', 'by Bob', 'by Alice']);
+});
+
 test('a removed member reads nothing later, and a late joiner nothing earlier', async () => {
     const c = await alice.group(bob);
     await alice.send(c, 'before');

@@ -1,0 +1,32 @@
+/* tests/chatd/timing/hidden_groups_test.c -- the end of the week in which a deletion can be undone.
+ *
+ * Method: the test moves the wall clock of all programs. undelete_test covers what returns. */
+#include <criterion/criterion.h>
+
+#include "tests/chatd/timing/scene.h"
+
+/* SWEEP_MS covers one run of the sweep. */
+enum { SWEEP_MS = 11 * 60 * 1000, DAY_MS = 24 * 3600 * 1000 };
+
+TestSuite(hidden_groups, .init = scene_set_up, .fini = scene_tear_down);
+
+static void pass_days(int64_t days)
+{
+    scene_move_clock(days * DAY_MS);
+    cluster_advance(SWEEP_MS);
+}
+
+Test(hidden_groups, each_deletion_can_be_undone_for_seven_days)
+{
+    must("ann#", "send", MESSAGE ",'key':'one'");
+    for (int round = 0; round < 2; round++) {
+        must("ann#", "chat.delete", "'c':'$C'");
+        pass_days(6);
+        must("ann#", "chat.undelete", "'c':'$C'");
+        must("bob#", "hist", "'c':'$C'");
+        cr_expect_eq(occurrences("'text':'hi'"), 1);
+    }
+    must("ann#", "chat.delete", "'c':'$C'");
+    pass_days(7);
+    cr_expect_eq(attempt("ann#", "chat.undelete", "'c':'$C'"), 404);
+}
