@@ -92,8 +92,7 @@ void runner_try(struct runner *r, const struct trial_options *options,
 {
     int status = 0;
     memset(r->trial, 0, sizeof(*r->trial));
-    CHECK(ftruncate(fileno(r->said), 0) == 0);
-    rewind(r->said);
+    CHECK(ftruncate(fileno(r->said), 0) == 0 && fseek(r->said, 0, SEEK_SET) == 0);
     fflush(stdout);
     uint64_t before_us = children_cpu_us();
     pid_t pid = fork();

@@ -150,6 +150,8 @@ class WithBackup(Archive):
         self.parley("chat", "tail", DIRECT, "--dir", "dev").want("the chat", 0, "zanzibar")
 
     def test_a_new_backup_continues_the_folder(self):
+        if self.release < (0, 3):  # Its backup has no key, which an encrypted cluster would need.
+            del self.site.node_options["data_key"]
         self.site.start_nodes(upgrade_data="yes")
         self.raise_level()
         self.configure(nodes=at(*self.site.nodes))

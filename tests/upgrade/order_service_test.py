@@ -178,7 +178,8 @@ class Orders(ClusterCase):
             self.streams.delete(deleted)
             self.streams.retention(limited, max_bytes=1)
             for order in self.customer.open:
-                self.streams.retention(order, trim=self.streams.info(order)["last"])
+                info = self.streams.info(order)  # Nobody confirms the restores, so the position needs its epoch.
+                self.streams.retention(order, trim=f"{info['last'] - 1}@{info['epoch']}")
         self.wait(lambda: self.streams.info(limited)["first"] > 1, "the retention policy is applied")
 
     def restore(self, times=1):

@@ -408,7 +408,7 @@ step('the recovery key unlocks the whole chat in a new browser', async () => {
 step(`a backup continues the one of ${RELEASE}, and is restored`, async () => {
     await cluster.parley('backup', ...backup(), ...wholeService());
     await cluster.replaceNodes(1);
-    await cluster.parley('restore', ...backup());
+    await cluster.parley('restore', ...backup(), '--objects', cluster.path('etc'));
     await startFront(1);
     await checkChannel(1);
     const { ev } = await carol().ask('hist', { c: SIDE_CHAT, from: 1 });

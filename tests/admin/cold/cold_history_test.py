@@ -375,6 +375,12 @@ class Losses(Scenario):
         self.assert_history()
 
 
+def backup_key():
+    """The backups of a cluster that is encrypted at rest need one."""
+    (WORK / "backup.key").write_text("k" * 32)
+    return "--key", WORK / "backup.key"
+
+
 class Restores(Scenario):
     OPTIONS = ["--encrypt-at-rest"]
 
@@ -388,10 +394,10 @@ class Restores(Scenario):
         for user in cy, dee:
             self.ana.do("chat.role", c=self.red, users=[user], role="admin")
         status = self.move()
-        parley("backup", WORK / "first")
-        self.assertEqual(values(run("backup", "verify", WORK / "first", *BUCKET, "--json"))[0]["cold_records"],
-                         status["records"])
-        self.assertIn("--cold-bucket", run("backup", "verify", WORK / "first"))
+        parley("backup", WORK / "first", *backup_key())
+        verified = values(run("backup", "verify", WORK / "first", *backup_key(), *BUCKET, "--json"))
+        self.assertEqual(verified[0]["cold_records"], status["records"])
+        self.assertIn("--cold-bucket", run("backup", "verify", WORK / "first", *backup_key()))
 
         # These revocations go cold themselves before a new folder notes them, without the bucket.
         self.delete(10)
@@ -405,12 +411,13 @@ class Restores(Scenario):
         self.delete(200)
         self.stop_store()
         self.restart()
-        parley("backup", "revocations", WORK / "second")
-        parley("backup", "revocations", WORK / "second")
+        parley("backup", "revocations", WORK / "second", *backup_key())
+        parley("backup", "revocations", WORK / "second", *backup_key())
         shutil.copy(WORK / "second/revocations/latest", WORK / "first/revocations/latest")
 
         stop_dev()
-        restore = ["--fresh", "--restore", WORK / "first", "--nodes", 1, "--frontends", 1, "--port", PORT]
+        restore = ["--fresh", "--restore", WORK / "first", *backup_key(), "--nodes", 1, "--frontends", 1,
+                   "--port", PORT]
         self.assertIn("cannot read the bucket", self.dev(*restore, code=1))
         self.start_store()
         old = objects()
@@ -425,15 +432,15 @@ class Restores(Scenario):
         self.verify()
 
         # The other ways to restore: from the stopped node, and from a backup with a damaged list.
-        parley("backup", WORK / "third")
+        parley("backup", WORK / "third", *backup_key())
         stop_dev()
         shutil.move(DATA / "logd-1", WORK / "survivor")
         for path in WORK.glob("third/*.backup"):
             path.write_bytes(b"damaged")
         for number, words in [(4, ["cluster", "recover", WORK / "survivor", *KEY]),
-                              (5, ["restore", WORK / "third", "--salvage"])]:
+                              (5, ["restore", WORK / "third", *backup_key(), "--salvage"])]:
             address = f"127.0.0.1:{PORT + number}"
-            self.enterContext(lone_node(WORK / f"new-{number}", number, *BUCKET, build=DAEMONS))
+            self.enterContext(lone_node(WORK / f"new-{number}", number, *BUCKET, *KEY, build=DAEMONS))
             self.assertIn("still in the bucket", run(*words, "--nodes", address))
             events = values(run("chat", "tail", self.red, "--limit", 1000, "--nodes", address, "--json"))
             self.assertTrue([e.get("b", {}).get("text") for e in events if e["k"] == "msg"] == self.said["red"])
@@ -453,11 +460,11 @@ class Repartitions(Scenario):
 
     def test_new_partitions_read_rewrite_and_recall_the_old_objects(self):
         status = self.move()
-        parley("backup", WORK / "backup")
+        parley("backup", WORK / "backup", *backup_key())
         self.delete(10)
-        parley("backup", "revocations", WORK / "backup")
-        self.dev("--fresh", "--restore", WORK / "backup", "--partitions", 40, "--nodes", 1, "--frontends", 1,
-                 "--port", PORT, *BUCKET, *self.OPTIONS)
+        parley("backup", "revocations", WORK / "backup", *backup_key())
+        self.dev("--fresh", "--restore", WORK / "backup", *backup_key(), "--partitions", 40, "--nodes", 1,
+                 "--frontends", 1, "--port", PORT, *BUCKET, *self.OPTIONS)
         self.assertEqual(poll("cold", "status")["rules"], status["rules"])
         self.assert_history()
         rewritten = self.move(91)

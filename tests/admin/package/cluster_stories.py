@@ -252,8 +252,8 @@ def check_backup_failover(machines, writer):
 def check_rebuild(old, recovery_file, writer):
     step("all machines burn, and three new ones start from the recovery file")
     machines = [new_machine(number) for number in (4, 5, 6)]
-    (machines[0].root / "root/recovery.json").write_text(recovery_file)
-    restore = f"{HOST} --restore /root/recovery.json --machines 3"
+    (machines[0].root / "var/tmp/recovery.json").write_text(recovery_file)
+    restore = f"{HOST} --restore /var/tmp/recovery.json --machines 3"
     expect(setup(machines[0], restore, 1), "is still running")
     for machine in old:
         machine.cut_power()

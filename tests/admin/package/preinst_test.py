@@ -73,7 +73,7 @@ class Preinst(unittest.TestCase):
         self.assertEqual(self.install(), "")
         (etc / "backup.env").write_text("PARLEY_BACKUP_DIR=/backup\n")
         self.assertIn("backups have no key", self.install())
-        (etc / "backup.env").write_text("PARLEY_BACKUP_DIR=/backup\nPARLEY_BACKUP_OPTIONS=--key /etc/parley/backup.key\n")
+        (etc / "backup.env").write_text("PARLEY_BACKUP_DIR=/backup\nPARLEY_BACKUP_OPTIONS=--key /backup.key\n")
         self.assertEqual(self.install(), "")
 
     def test_files_that_the_daemons_cannot_read_are_named(self):

@@ -145,10 +145,12 @@ class Server(unittest.TestCase):
         self.configure_backups("s3://safe/own", s3_endpoint=store.url, s3_login=str(login))
         server.start_backups()
         options = argparse.Namespace(restore=str(server.RECOVERY_FILE.rename(self.work / "saved")), backup_dir=None,
-                                     backup_key=None, s3_login=None, floating_address=None)
+                                     backup_key=None, s3_login=None, floating_address=None, revocations=None,
+                                     salvage=True)
         shutil.rmtree(server.ETC)
         server.ETC.mkdir()
         source = server.prepare_restore(options, self.work)
+        self.assertIn("--salvage", source)
         self.assertEqual((server.BACKUP_KEY.read_text(), server.backup_setting("DIR")), ("a" * 64, "s3://safe/own"))
         server.run("parley", "restore", *source, "--dry-run")
 

@@ -101,11 +101,12 @@ class Large(Scenario):
         stop_dev()
         resume_dev().ok()
         self.assert_restored(count)
+        (key := WORK / "backup.key").write_text("k" * 32)
         for _ in range(2):
-            helper("backup", WORK / "large", timeout=SLOW_S)
+            helper("backup", WORK / "large", "--key", key, timeout=SLOW_S)
         self.assertTrue(list(WORK.glob(f"large/*-{count - 1}.rows")))
-        helper("backup", "verify", WORK / "large")
-        restore(WORK / "large", count)
+        helper("backup", "verify", WORK / "large", "--key", key)
+        restore(WORK / "large", count, "--key", key)
         self.assert_restored(count)
 
 

@@ -89,7 +89,9 @@ class Layout(ClusterCase):
                 self.restore("--replicas", 5).want("too few nodes", 1, "5 replicas")
             self.restore(*options).ok()
             self.assertEqual(self.replica_counts(), {replicas})
-            self.assertEqual(int(self.status()[0]["map"]["version"]), 1, "no node got more than its share")
+            # The only change of the map records the superseded cluster, so no node got more than its share.
+            self.assertEqual(until(lambda: int(self.status()[0]["map"]["version"]) - 1), 1)
+            self.assertIn("cluster.supersede", cli("audit", "--json").ok().stdout)
             self.check_chats()
 
     def test_a_node_that_loses_its_share_midway_does_not_start_empty(self):

@@ -202,7 +202,7 @@ export class Pages {
     /** @param {object} request */
     sent(request) {
         const op = Object.keys(request).find((name) => request[name] instanceof Object);
-        if (op === PROBE) return;
+        if (op === PROBE || !op) return; // Probes and keepalives depend on time, not on actions.
         this.#add('requests', `>${op}`);
         this.onRequest?.(op, request[op]);
     }

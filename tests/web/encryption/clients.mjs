@@ -1,7 +1,7 @@
 /* tests/web/encryption/clients.mjs -- the library's Client and bots in Node, with real engines, on a real
  * cluster. It records every frame that they send. */
 import assert from 'node:assert/strict';
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 
 import { WebSocket } from '../../../chatd/js/connection/socket.js';
 import { openEngine } from '../../../chatd/js/encryption/node_engine.js';
@@ -36,10 +36,10 @@ const TUS = `import { Upload as Real } from '${new URL('../../../chatd/js/node_m
         }
     }`;
 const moduleOf = (source) => `data:text/javascript,${encodeURIComponent(source)}`;
-register(
-    moduleOf(`export const resolve = (name, context, next) =>
-        name === 'tus-js-client' ? { url: ${JSON.stringify(moduleOf(TUS))}, shortCircuit: true } : next(name, context);`),
-);
+registerHooks({
+    resolve: (name, context, next) =>
+        name === 'tus-js-client' ? { url: moduleOf(TUS), shortCircuit: true } : next(name, context),
+});
 
 /* Waits until get() equals what is expected. */
 export async function expect(get, expected) {

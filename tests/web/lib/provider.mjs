@@ -96,6 +96,8 @@ export class IdentityProvider {
                     : { profile: ['name', 'groups'] }),
             },
             features: FEATURES,
+            // The default dispatcher refuses loopback, where the test's own front-ends listen.
+            fetch: (url, options) => fetch(url, { ...options, dispatcher: undefined }),
             findAccount: (_, id) => ({ accountId: id, claims: () => this.claimsOf(id) }),
             loadExistingGrant: grantOf,
             renderError: (ctx, { error }) => (ctx.body = page(error)),
