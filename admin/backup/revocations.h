@@ -31,7 +31,9 @@ enum revocation_kind {
     REVOKED_POLICY, /* The retention policy and the legal hold of a stream. */
     REVOKED_GROUP,  /* What a group's settings allow, and whether it is archived. */
     REVOKED_FORKS,  /* The cluster's fork points (fork.h), which are stored like a revocation. */
-    REVOKED_LIST,   /* The custom emoji, or a user's timers, that still exist. */
+    /* The custom emoji, or a user's timers, that still exist. For an application's stream, `last`
+       is where it ended when it was last deleted. */
+    REVOKED_LIST,
     REVOKED_KINDS_END
 };
 
@@ -216,12 +218,15 @@ struct redo_result {
     uint64_t lost_count;
     bool had_stale; /* Some entries were `stale` or `contested`, as defined in `struct history`. */
     json_t *disputes; /* The conflicting credentials (see dispute.h). The caller frees this. */
+    uint64_t streams_count; /* The application streams that were deleted again. */
+    json_t *kept_streams;   /* The names of those that were not. The caller frees this. */
 };
 /* Update the restored cluster with the revocations made after the backup. This is safe to repeat
  * until another client writes to the cluster. In partition p, the restored data and the revocations
- * are known to share their history up to index certain[p]. `out` must be zeroed. */
+ * are known to share their history up to index certain[p]. With `keeps_streams`, deleted
+ * application streams are only listed. `out` must be zeroed. */
 MUST_CHECK int revocations_redo(struct cli_link *link, struct revocations *revocations,
                                 const struct backup *backup, const index_t certain[],
-                                struct redo_result *out);
+                                bool keeps_streams, struct redo_result *out);
 
 #endif /* ADMIN_BACKUP_REVOCATIONS_H_ */

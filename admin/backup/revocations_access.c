@@ -139,6 +139,7 @@ static enum access_rule rule_for(const struct merge *merge, struct slice key)
 static bool may_drop(const struct merge *merge, struct slice key, enum access_rule rule)
 {
     if (rule == ACCESS_OWNER || rule == ACCESS_LIST) return false;
+    if (slice_is(key, USER_RECEIPTS)) return false; /* Version 0.5 did not record it. */
     if (merge->unordered && rule != ACCESS_GRANT && rule != ACCESS_SECRET) return false;
     if (merge->foreign) return rule == ACCESS_LOGIN;
     if (!merge->diverged) return true;

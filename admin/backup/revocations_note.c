@@ -428,6 +428,21 @@ static int record_expired_events(struct recorder *recorder)
     return complete ? 0 : record_membership(recorder);
 }
 
+/* A trim alone is not recorded, because the restore may lose the summary that replaced the records.
+ */
+static int record_stream_deletion(struct recorder *recorder)
+{
+    struct item_view item;
+    int err = db_get(recorder->link->task, recorder->stream, slice_str(APP_DELETED), &item);
+    if (err != 0 || item.value.len < TXN_STAMP_BYTES) return err;
+    const struct revocation *known = revocations_find(recorder->revocations, REVOKED_LIST,
+                                                      recorder->stream, slice_str(""), false);
+    seq_t last = get_u64(item.value.data);
+    if (known == NULL || known->last != last)
+        entry_touch(recorder, REVOKED_LIST, slice_str(""))->last = last;
+    return 0;
+}
+
 static int record_stream(void *arg, struct slice stream, const struct stream_head *head)
 {
     struct recorder *recorder = arg;
@@ -441,6 +456,8 @@ static int record_stream(void *arg, struct slice stream, const struct stream_hea
     if (list_stream_is(stream)) return record_list(recorder);
     if (slice_is(stream, RESTORE_STREAM)) return record_forks(recorder);
     int err = record_policy(recorder);
+    if (err == 0 && head->first > 1 && slice_starts(stream, APP_STREAM))
+        return record_stream_deletion(recorder);
     bool reports = slice_is(stream, REPORTS_STREAM);
     if (err != 0 || (!reports && chat_parse(stream, NULL, NULL) == CHAT_INVALID)) return err;
     if (head->first > 1)

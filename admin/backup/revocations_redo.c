@@ -18,8 +18,11 @@
 #include "chatd/db/hold.h"
 #include "chatd/db/life_cycle/undelete.h"
 #include "chatd/db/roster.h"
+#include "chatd/db/tombstone.h"
 #include "chatd/erasure/erase.h"
+#include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
+#include "chatd/streams/deletion.h"
 #include "chatd/streams/namespace.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -42,6 +45,7 @@ struct replay {
     struct task *task; /* The same as link->task. */
     struct redo_result *redone;
     uint64_t entries_count;
+    bool keeps_streams;
     /* Compares the restored data with the cluster that wrote the current entry. */
     struct history history;
     /* The time of the fork point (fork.h). If history.diverged is set, restored records after this
@@ -200,13 +204,34 @@ static int member_commit(struct replay *replay, const struct revocation *one, en
     return err == ERR_REJECTED ? 0 : err;
 }
 
+/* Lower the role with which the user would return to a hidden group. */
+static int tombstone_demote(struct replay *replay, const struct revocation *one)
+{
+    struct item_view item;
+    struct member_value member = {.role = ROLE_NONE};
+    struct slice key = KEY(TOMBSTONE_MEMBER, one->user);
+    int err = db_get(replay->task, one->stream, key, &item);
+    if (err == 0 && item.version != 0) err = member_decode(item.value, &member);
+    if (err != 0 || member.role <= one->role) return err;
+    struct buf *value = task_buf(replay->task);
+    if (one->role != ROLE_NONE) {
+        buf_append(value, slice_range(item.value, 0, TXN_STAMP_BYTES));
+        buf_str(value, role_name(one->role));
+    }
+    struct db_txn *txn = db_txn(replay->task, one->stream);
+    db_if_present(txn, slice_str(CHAT_UNDO_UNTIL));
+    db_set_or_drop(txn, key, buf_bytes(value));
+    return checked_commit(txn);
+}
+
 static int member_demote(struct replay *replay, const struct revocation *one)
 {
     struct item_view item;
     struct member_value member = {.role = ROLE_NONE};
     struct slice key = KEY(CHAT_MEMBER, one->user);
     int err = db_get(replay->task, one->stream, key, &item);
-    if (err == 0 && item.version != 0) err = member_decode(item.value, &member);
+    if (err == 0 && item.version == 0) return tombstone_demote(replay, one);
+    if (err == 0) err = member_decode(item.value, &member);
     if (err != 0 || member.role <= one->role) return err;
     struct db_txn *txn = db_txn(replay->task, one->stream);
     db_if_equals(txn, key, slice_str(role_name(member.role)));
@@ -349,6 +374,8 @@ static int undeletion_redo(struct replay *replay, const struct revocation *one)
     struct group_state state;
     int err = hidden_state_read(replay->task, one->stream, &state);
     if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+    if (!state.deleted)
+        return group_finish_undeletion(replay->task, one->stream, slice_str("operator"));
     if (state.hidden_until_ms == 0 || replay->history.stale || replay->history.contested) return 0;
     return (uint64_t)state.hidden_until_ms == one->last
                ? 0
@@ -464,10 +491,32 @@ static int namespaces_redo(struct replay *replay, const struct revocation *one)
     return err;
 }
 
+/* `name` is NAMESPACE/STREAM. A stream is kept if it has records that its deleter never saw. */
+static int stream_deletion_redo(struct replay *replay, const struct revocation *one,
+                                struct slice name)
+{
+    struct app_stream stream = {.name = name};
+    stream.namespace = slice_split(&stream.name, '/');
+    struct store_query query = app_deleted_query(replay->task, stream);
+    int err = db_query(replay->task, &query);
+    if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+    seq_t deleted = app_deleted_of(&query).last;
+    if (deleted >= one->last || deleted == query.head.last) return 0;
+    if (replay->keeps_streams || query.head.last > one->last ||
+        (replay->history.diverged && query.head.time_ms > replay->fork_ms)) {
+        json_array_append_new(replay->redone->kept_streams, json_of_text(name));
+        return 0;
+    }
+    replay->redone->streams_count++;
+    return app_stream_delete(replay->task, stream, NULL, &(seq_t){0});
+}
+
 /* A cluster that started from an older backup may never have had the items that it does not list.
  */
 static int lists_redo(struct replay *replay, const struct revocation *one)
 {
+    struct slice name;
+    if (key_strip(one->stream, APP_STREAM, &name)) return stream_deletion_redo(replay, one, name);
     return replay->history.diverged ? 0 : list_redo(replay->task, one);
 }
 
@@ -550,7 +599,8 @@ static int step_run(struct replay *replay, const struct step *step, const index_
 }
 
 int revocations_redo(struct cli_link *link, struct revocations *revocations,
-                     const struct backup *backup, const index_t certain[], struct redo_result *out)
+                     const struct backup *backup, const index_t certain[], bool keeps_streams,
+                     struct redo_result *out)
 {
     /* The order matters. Legal holds must be in place before messages are deleted. Chats must be
      * trimmed before events are appended, or the trim could remove the new events. Groups are
@@ -562,9 +612,14 @@ int revocations_redo(struct cli_link *link, struct revocations *revocations,
         {REVOKED_ACCESS, resolve_conflicts}, {REVOKED_ACCESS, namespaces_redo},
         {REVOKED_LIST, lists_redo},          {REVOKED_GROUP, hiding_redo},
     };
-    struct replay replay = {
-        .link = link, .own = revocations, .backup = backup, .task = link->task, .redone = out};
+    struct replay replay = {.link = link,
+                            .own = revocations,
+                            .backup = backup,
+                            .task = link->task,
+                            .redone = out,
+                            .keeps_streams = keeps_streams};
     out->disputes = json_object();
+    out->kept_streams = json_array();
     int err = 0;
     for (size_t i = 0; i < ARRAY_COUNT(STEPS); i++)
         for (struct revocations *each = revocations; each != NULL && err == 0; each = each->next) {

@@ -36,7 +36,7 @@ struct backup_search {
     struct file_facts {
         /* The chat's first seq, or 0 if the file does not contain the chat's stream head. */
         seq_t first;
-        bool deleted, damaged;
+        bool deleted, undeleted, damaged;
     } file;
 };
 
@@ -54,8 +54,9 @@ static int read_file(struct backup_search *search, part_t part, const struct bac
         stage, "SELECT first, deleted, damaged FROM searched WHERE path = ?", "s", path);
     *file = (struct file_facts){0};
     if (stage_row(stage, row)) {
-        *file = (struct file_facts){(seq_t)sqlite3_column_int64(row, 0), sqlite3_column_int(row, 1),
-                                    sqlite3_column_int(row, 2)};
+        *file =
+            (struct file_facts){(seq_t)sqlite3_column_int64(row, 0), sqlite3_column_int(row, 1) > 0,
+                                sqlite3_column_int(row, 1) < 0, sqlite3_column_int(row, 2)};
         return 0;
     }
     int err = chain_verify(&search->reader, part, link);
@@ -64,7 +65,7 @@ static int read_file(struct backup_search *search, part_t part, const struct bac
     if (err != 0) folder_warn(path, err, "skipping this file");
     file->damaged = err != 0;
     stage_do(stage, "INSERT INTO searched VALUES(?, ?, ?, ?)", "siii", path, (int64_t)file->first,
-             (int64_t)file->deleted, (int64_t)file->damaged);
+             (int64_t)(file->deleted - file->undeleted), (int64_t)file->damaged);
     return chat_restore_check(search->restore, 0);
 }
 
@@ -229,7 +230,9 @@ static void match_chat(void *arg, const struct row *row)
         !slice_equal(stream, search->restore->chat))
         return;
     if (class == ROW_HEAD && head_row_get(row->value, &head)) search->file.first = head.first;
-    if (class == ROW_ATTRIBUTE && slice_is(key, CHAT_DELETED)) search->file.deleted = true;
+    if (class != ROW_ATTRIBUTE || !slice_is(key, CHAT_DELETED)) return;
+    search->file.undeleted = row->flags & ROW_DELETED;
+    search->file.deleted = !search->file.undeleted;
 }
 
 static void match_until_deleted(void *arg, const struct row *row)
@@ -275,9 +278,11 @@ static int consider_backup(struct backup_search *search)
     part_t part = partition_of(restore->chat, restore->backup.parts_count);
     const struct backup_part *chain = &restore->backup.parts[part];
     seq_t first = 0;
+    bool undeleted = false; /* A later file has undone any deletion. */
     for (unsigned i = chain->links_count; i-- > 0;) {
         int rv = read_file(search, part, &chain->links[i]);
-        if (rv != 0 || search->file.deleted || search->file.damaged) return rv;
+        if (rv != 0 || (search->file.deleted && !undeleted) || search->file.damaged) return rv;
+        undeleted |= search->file.undeleted;
         if (first == 0) first = search->file.first;
     }
     restore->time_ms = restore->backup.time_ms;

@@ -45,7 +45,7 @@ static int compare_listing(struct task *task, struct probe *probe, struct slice 
 
     struct member_value value = {.joined = query.head.last};
     if (of_member && member_decode(member.value, &value) != 0) return ERR_CORRUPT;
-    const struct list_entry entry = {user, {of_member, direct ? 0 : value.joined}};
+    const struct list_entry entry = {user, {of_member, direct ? 0 : value.joined}, false};
     if (item.version != 0 && listing.seq >= entry.listing.seq) {
         struct db_txn *txn = db_txn(task, own);
         db_if_version(txn, key, item.version);

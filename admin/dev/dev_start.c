@@ -58,7 +58,7 @@ static int restore_nodes(struct dev *dev)
     struct restore_job restoring;
     int rv = restore_open(dev->cli, dev->source.options, &restoring);
     if (rv != 0) return rv;
-    restoring.is_copy = true;
+    restoring.succession.is_copy = true;
     rv = restore_plan_backup(&restoring, dev->source.folder);
     if (rv == 0) rv = restore_run(&restoring);
     if (rv == 0) dev->restored = restore_report(&restoring);

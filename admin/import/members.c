@@ -317,7 +317,7 @@ static int each_batch(struct imported_chat *chat,
         if (member_decode(item.value, &member) != 0) return ERR_CORRUPT;
         /* Store the seq at which the member joined, because it determines the first message that
          * they can find in search. */
-        batch.entries[batch.count++] = (struct list_entry){user, {true, member.joined}};
+        batch.entries[batch.count++] = (struct list_entry){user, {true, member.joined}, false};
         if (batch.count < BATCH_MAX) continue;
         err = write(chat, &batch);
         batch.count = 0;

@@ -46,6 +46,7 @@ int restore_require_silence(struct restore_job *job, const struct backup_folder 
         "If some of its machines cannot reach the others, wait for the network. " DRILL_ADVICE
         ". To replace that cluster, stop it first",
         writer);
-    *(folder == &job->folder ? &job->silent_cluster : &job->later_silent_cluster) = writer->cluster;
+    *(folder == &job->folder ? &job->succession.silent_cluster
+                             : &job->succession.later_silent_cluster) = writer->cluster;
     return rv != 0 ? rv : restore_require_majority_lost(job, writer);
 }

@@ -171,7 +171,8 @@ static int revocations_apply(struct restore_job *job)
             source->node != NULL && job->revocations.marks[i].time_ms > source->complete_ms;
         certain[i] = behind ? source->committed : backup_part_end(&job->backup.parts[i]);
     }
-    return revocations_redo(&job->link, &job->revocations, &job->backup, certain, &job->redone);
+    return revocations_redo(&job->link, &job->revocations, &job->backup, certain,
+                            job->options.until_ms != 0, &job->redone);
 }
 
 /* Save the point where the new cluster's history diverges from the old one's (admin/backup/fork.h).
@@ -235,9 +236,9 @@ static int restore_finish(struct restore_job *job)
     if (err != 0) return cluster_fail(err);
     rv = refill_uploads(&job->refill);
     if (rv != 0) return rv;
-    if (!job->is_copy) {
-        ownership_inherit(&job->folder, job->silent_cluster);
-        ownership_inherit(&job->later, job->later_silent_cluster);
+    if (!job->succession.is_copy) {
+        ownership_inherit(&job->folder, job->succession.silent_cluster);
+        ownership_inherit(&job->succession.later, job->succession.later_silent_cluster);
     }
     put_u64(cluster, client_cluster(link->client));
     return marker_write(link, RESTORE_DONE, (struct slice){cluster, sizeof(cluster)});
@@ -389,7 +390,7 @@ static int collect_revocations(struct restore_job *job)
 {
     const struct restore_options *options = &job->options;
     const struct backup_folder *own = &job->folder;
-    struct backup_folder *other = &job->later;
+    struct backup_folder *other = &job->succession.later;
     if (strcmp(options->revocations, "none") == 0) return 0;
     if (options->revocations[0] == '\0' && own->env == NULL) return 0;
     bool separate;
@@ -550,11 +551,12 @@ void restore_close(struct restore_job *job)
         offline_close(&job->nodes[i]);
     free(job->nodes);
     refill_close(&job->refill);
-    folder_close(&job->later);
+    folder_close(&job->succession.later);
     folder_close(&job->folder);
     cli_close(&job->link);
     revocations_free(&job->revocations);
     json_decref(job->returned);
     json_decref(job->redone.disputes);
+    json_decref(job->redone.kept_streams);
     backup_free(&job->backup);
 }

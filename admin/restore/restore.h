@@ -27,6 +27,14 @@ struct restore_options {
     uint64_t replicas;   /* Replicas per partition, or 0 to keep the old number. */
 };
 
+/* What the new cluster takes over (admin/backup/repository/ownership.h). */
+struct restore_succession {
+    struct backup_folder later; /* Another repository with the revocations, if `env` is set. */
+    /* The clusters whose heads have stood still in the job's folder and in `later`, or 0. */
+    uint64_t silent_cluster, later_silent_cluster;
+    bool is_copy; /* The new cluster replaces none, so it takes over no repository. */
+};
+
 struct restore_job {
     struct cli *cli;
     struct restore_options options;
@@ -56,13 +64,10 @@ struct restore_job {
     json_t *returned;
     json_t *applications; /* Those that need a confirmation. It is in the task's memory. */
     struct refill refill;
-    unsigned parts_count;       /* The number of partitions in the new cluster. */
-    unsigned place;             /* The index in cli->nodes of the node that is receiving data. */
-    bool too_small[NODES_MAX];  /* Whether each of cli->nodes lacks disk space for its share. */
-    struct backup_folder later; /* Another repository with the revocations, if `env` is set. */
-    /* The clusters whose heads in `folder` and `later` have stood still, or 0. */
-    uint64_t silent_cluster, later_silent_cluster;
-    bool is_copy; /* The new cluster replaces none, so it takes over no repository. */
+    unsigned parts_count;      /* The number of partitions in the new cluster. */
+    unsigned place;            /* The index in cli->nodes of the node that is receiving data. */
+    bool too_small[NODES_MAX]; /* Whether each of cli->nodes lacks disk space for its share. */
+    struct restore_succession succession;
     uint64_t sent_bytes;
     struct transfer_sender senders[NODES_MAX]; /* Indexed like cli->nodes. */
     uint64_t cluster; /* The new cluster's id, or 0 when resuming an interrupted restore. */

@@ -65,6 +65,10 @@ static json_t *result_json(const struct restore_job *job)
                   (json_int_t)redone->messages_count, "members", (json_int_t)redone->members_count,
                   "accounts", (json_int_t)redone->accounts_count, "erased",
                   (json_int_t)redone->erased_count, "returned", job->returned);
+    json_object_set_new(json, "deleted_streams", json_of_uint(redone->streams_count));
+    json_object_set_new(
+        json, "kept_streams",
+        redone->kept_streams != NULL ? json_incref(redone->kept_streams) : json_array());
     json_object_set(json, "applications", job->applications);
     json_object_update_new(json, plan_json(job));
     return json;
@@ -142,11 +146,29 @@ static void cold_warn(struct restore_job *job)
     survey_free(&survey);
 }
 
+static void streams_print(const struct redo_result *redone)
+{
+    enum { SHOWN_MAX = 20 };
+    size_t count = json_array_size(redone->kept_streams);
+    if (redone->streams_count > 0)
+        output_text("deleted %" PRIu64 " application stream%s again\n",
+                    PLURAL(redone->streams_count));
+    if (count == 0) return;
+    fprintf(stderr,
+            "parley: warning: these streams were deleted later, and are back. If their application "
+            "does not need them, run `parley stream delete`:\n");
+    for (size_t i = 0; i < count && i < SHOWN_MAX; i++)
+        fprintf(stderr, "  %s\n", json_string_value(json_array_get(redone->kept_streams, i)));
+    if (count > SHOWN_MAX)
+        fprintf(stderr, "  and %zu more, which --json lists\n", count - SHOWN_MAX);
+}
+
 json_t *restore_report(struct restore_job *job)
 {
     if (!output_is_json()) result_print(job);
     refill_print(&job->refill);
     restore_print_returned(job);
+    streams_print(&job->redone);
     if (!drill_is_active()) restore_print_applications(job);
     if (job->redone.had_stale)
         fprintf(stderr,

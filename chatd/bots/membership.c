@@ -23,7 +23,7 @@ static int commit_change(struct db_txn *txn, enum event_kind kind, struct slice 
     db_append(txn, (struct txn_record){.kind = (uint8_t)kind, .payload = buf_bytes(payload)});
     int err = kind == EVENT_JOIN ? db_commit(txn) : roster_commit_removal(txn, id);
     if (err != 0) return err;
-    const struct list_entry entry = {id, {kind == EVENT_JOIN, txn->outcome.last}};
+    const struct list_entry entry = {id, {kind == EVENT_JOIN, txn->outcome.last}, false};
     lists_write(txn->task->client, txn->txn.stream, &entry, 1, task_wake, txn->task);
     return task_wait(txn->task);
 }

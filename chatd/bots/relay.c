@@ -33,7 +33,8 @@ enum {
     STANDBY_MS = 10 * 1000,
     BACKOFF_FIRST_MS = 1000, /* The first retry delay; doubles with each failure. */
     BACKOFF_MAX_MS = 10 * 60000,
-    RETRY_MS = 1000, /* The delay after a failed log store request. */
+    RETRY_MS = 1000,  /* The delay after a failed log store request. */
+    HIDDEN_MS = 5000, /* How often to check whether a deleted group has come back. */
     /* A page of events older than this is read again, because its events may have been deleted or
      * the bot removed. */
     FRESH_MS = 2000,
@@ -513,8 +514,16 @@ static int read_page(struct task *task, struct relay *relay)
 
 static void read_events(struct task *task, void *arg)
 {
+    const struct relay *relay = arg;
+    struct item_view hidden = {0};
     int err = read_page(task, arg);
-    if (err == ERR_REJECTED || err == ERR_NO_STREAM)
+    /* A group that can be undeleted keeps its webhooks, although it has no members. */
+    if ((err == ERR_REJECTED || err == ERR_NOT_FOUND) &&
+        db_get(task, relay->to.chat, slice_str(CHAT_UNDO_SINCE), &hidden) != 0)
+        err = ERR_CANCELED;
+    if (hidden.version != 0)
+        relay_idle(arg, HIDDEN_MS);
+    else if (err == ERR_REJECTED || err == ERR_NO_STREAM)
         delete_webhook(task, arg);
     else if (err == ERR_NOT_FOUND)
         disable(task, arg, slice_str("its creator is not in this private channel anymore"));

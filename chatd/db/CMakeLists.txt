@@ -13,6 +13,7 @@ target_sources(parley_chat PRIVATE
   group_state.c
   hold.c
   keys.c
+  life_cycle/hidden.c
   life_cycle/life_cycle.c
   life_cycle/purge.c
   life_cycle/table.c

@@ -2,8 +2,8 @@
 #include "chatd/db/group_state.h"
 
 #include "chatd/db/directory.h"
+#include "chatd/db/life_cycle/hidden.h"
 #include "chatd/db/life_cycle/life_cycle.h"
-#include "chatd/db/life_cycle/undelete.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/tombstone.h"
@@ -167,9 +167,11 @@ static int kick_members(struct task *task, const struct group_state *state, stru
         if (roster.since != 0 && state->hidden_until_ms == 0)
             db_drop(txn, db_name(task, CHAT_PROOF, user));
         out_string(body, user);
-        entries[count].user = user;
+        entries[count] =
+            (struct list_entry){.user = user, .keeps_prefs = state->hidden_until_ms != 0};
     }
     out_array_end(body);
+    if (state->hidden_until_ms != 0) out_key_bool(body, "hidden", true);
     out_object_end(body);
     if (roster.since != 0) roster_rewrite(txn);
     group_append_event(txn, EVENT_KICK, by, buf_bytes(body));
@@ -252,9 +254,10 @@ int group_apply_action(struct task *task, struct group_state *state, enum group_
         db_if_equals(txn, db_name(task, CHAT_MEMBER, by), slice_str(role_name(role)));
     db_set(txn, slice_str(CHAT_KIND), slice_str(group_kind(state->rules, archived)));
     if (deletion) write_deletion(txn, state);
-    int err = action == GROUP_PURGE    ? write_purge(txn, state)
-              : action == GROUP_DELETE ? hidden_write(txn, state, &body)
-                                       : 0;
+    int err = action == GROUP_PURGE ? write_purge(txn, state)
+              : action == GROUP_DELETE
+                  ? hidden_write(txn, state, group_kind(state->rules, state->archived), &body)
+                  : 0;
     group_append_event(txn, EVENTS[action], by, body);
     if (err == 0) err = db_decide(txn);
     if (err != 0) return err;

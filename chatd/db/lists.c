@@ -24,6 +24,7 @@ struct list_write {
     char stream[USER_STREAM_BYTES], key[CHAT_KEY_BYTES];
     struct slice stream_name, key_name; /* In them. */
     struct listing listing;
+    bool keeps_prefs;
 };
 
 struct lists {
@@ -94,7 +95,7 @@ static void write_send(struct list_write *write, uint64_t version)
                       .checks = checks,
                       .checks_count = ARRAY_COUNT(checks),
                       .sets = sets,
-                      .sets_count = write->listing.member ? 1 : 2};
+                      .sets_count = write->listing.member || write->keeps_prefs ? 1 : 2};
     write->txn = (struct client_txn){.txn = &txn, .done = txn_done};
     client_txn(write->lists->client, &write->txn);
 }
@@ -139,6 +140,7 @@ void lists_write(struct client *client, struct slice chat, const struct list_ent
         write->stream_name = user_stream(write->stream, entries[i].user);
         write->key_name = KEY_IN(write->key, USER_CHAT, chat);
         write->listing = entries[i].listing;
+        write->keeps_prefs = entries[i].keeps_prefs;
     }
     lists->begun_count = lists->pending_count = count < WINDOW ? count : WINDOW;
     for (size_t i = 0; i < lists->begun_count; i++)

@@ -15,6 +15,7 @@ struct client;
 struct list_entry {
     struct slice user;
     struct listing listing;
+    bool keeps_prefs; /* The chat is only hidden, so the former member may return. */
 };
 
 /* For each of entries (copied, as chat is). done runs once, on a later turn. */

@@ -55,7 +55,8 @@ int erase_membership(struct erasure *erasure, struct slice chat)
     struct item_view member;
     int err = erase_tombstone(task, chat, user);
     if (err == 0) err = db_get(task, chat, key, &member);
-    if (err != 0 || member.version == 0) return err;
+    /* A deletion may have removed the user between the two reads. */
+    if (err != 0 || member.version == 0) return err != 0 ? err : erase_tombstone(task, chat, user);
     struct db_txn *txn = db_txn(task, chat);
     db_if_present(txn, key);
     db_drop(txn, key);

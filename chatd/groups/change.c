@@ -212,7 +212,8 @@ static int update_lists(struct task *task, const struct change *change)
     size_t count = 0;
     for (size_t i = 0; i < change->targets_count; i++) {
         const struct change_target *target = &change->targets[i];
-        if (target->listed) entries[count++] = (struct list_entry){target->user, target->listing};
+        if (target->listed)
+            entries[count++] = (struct list_entry){target->user, target->listing, false};
     }
     if (count == 0) return 0;
     lists_write(task->client, change->chat, entries, count, task_wake, task);

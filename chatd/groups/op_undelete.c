@@ -7,6 +7,7 @@
 #include "chatd/db/rank.h"
 #include "chatd/groups/change.h"
 #include "chatd/groups/unique_title.h"
+#include "chatd/limits/quotas.h"
 
 enum { PAGE_GROUPS = 50 };
 
@@ -35,6 +36,10 @@ static int undelete_once(struct rpc *rpc, bool *audited)
         return role == ROLE_NONE ? ERR_NO_STREAM
                                  : rpc_refuse(rpc, permission_fault(&rpc->op->allow));
     if (!state.deleted) rpc_audit_waive(rpc);
+    /* Deleting and undeleting in turn could otherwise fill the audit log. */
+    struct fault fault = {0};
+    if (state.deleted && !*audited && !quota_archive(rpc->worker, rpc->user, &fault))
+        return rpc_refuse(rpc, fault);
     if (state.deleted && state.rules.open && state.title.len > 0)
         err = title_lock(rpc, state.chat, state.title.data, &lock);
     if (err == 0 && state.deleted && !*audited) {

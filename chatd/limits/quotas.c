@@ -58,10 +58,10 @@ bool quota_archive(struct worker *worker, struct slice user, struct fault *fault
 {
     struct daily quota = {.kind = QUOTA_ARCHIVES, .per_day = DAILY_ARCHIVES, .user = user};
     if (take(worker, quota, 1) == 0) return true;
-    return fault_set(
-               fault, FAULT_QUOTA,
-               "you can archive or unarchive groups at most %d times per day: try again later",
-               DAILY_ARCHIVES) == 0;
+    return fault_set(fault, FAULT_QUOTA,
+                     "you can archive, unarchive or undelete groups at most %d times per day: try "
+                     "again later",
+                     DAILY_ARCHIVES) == 0;
 }
 
 bool quota_factor_change(struct worker *worker, struct slice user, struct fault *fault)

@@ -85,17 +85,20 @@ static int unlist_encrypted(struct task *task, struct slice chat, const struct l
     return err;
 }
 
-/* The value is a u8 that is 1 or LISTING_RETURNED for a join, the event's seq, and then the users.
- */
+enum { LISTS_HIDDEN = 3 }; /* Like 0, but the users were removed by hiding the group. */
+
+/* The value is a u8 (listing.member or LISTS_HIDDEN), the event's seq, and then the users. */
 static int finish_lists(struct task *task, const struct intent *intent)
 {
     struct list_entry entries[LIST_USERS_MAX];
     struct reader r = reader_of(intent->value);
-    struct listing listing = {.member = read_u8(&r)};
+    uint8_t change = read_u8(&r);
+    struct listing listing = {.member = change == LISTS_HIDDEN ? 0 : change};
     size_t count = 0;
     listing.seq = read_varint(&r);
     while (count < LIST_USERS_MAX && reader_left(&r) > 0 && !r.failed)
-        entries[count++] = (struct list_entry){read_slice(&r, ID_BYTES_MAX), listing};
+        entries[count++] =
+            (struct list_entry){read_slice(&r, ID_BYTES_MAX), listing, change == LISTS_HIDDEN};
     if (r.failed || count == 0) return r.failed ? ERR_CORRUPT : 0;
     lists_write(task->client, intent->stream, entries, count, task_wake, task);
     int err = task_wait(task);
@@ -197,9 +200,11 @@ static void emit_lists(struct source *source)
     struct slice body = event_body(record);
     json_t *tree = json_loadb(body.data, body.len, 0, NULL);
     const json_t *users = json_object_get(tree, "users");
-    bool returned = json_is_true(json_object_get(tree, "returned"));
+    uint8_t change = json_is_true(json_object_get(tree, "returned")) ? LISTING_RETURNED
+                     : json_is_true(json_object_get(tree, "hidden")) ? LISTS_HIDDEN
+                                                                     : record->kind == EVENT_JOIN;
     for (size_t first = 0; first < json_array_size(users); first += LIST_USERS_MAX) {
-        buf_u8(&source->value, returned ? LISTING_RETURNED : record->kind == EVENT_JOIN);
+        buf_u8(&source->value, change);
         buf_varint(&source->value, record->seq);
         for (size_t i = first; i < first + LIST_USERS_MAX && i < json_array_size(users); i++) {
             struct slice user = json_slice(json_array_get(users, i));

@@ -31,8 +31,8 @@ static int create_chat(struct task *task, struct slice user, struct slice chat)
                                      slice_str(role_name(ROLE_MEMBER)), TXN_SET_STAMP});
     err = db_commit(txn);
     if (err != 0 && err != ERR_REJECTED) return err;
-    lists_write(task->client, chat, &(struct list_entry){user, {.member = true}}, 1, task_wake,
-                task);
+    lists_write(task->client, chat, &(struct list_entry){user, {.member = true}, false}, 1,
+                task_wake, task);
     return task_wait(task);
 }
 

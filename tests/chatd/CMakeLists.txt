@@ -576,6 +576,7 @@ virtual_test(hidden_groups_test parley_chat
   lib/people.c
   timing/hidden_groups_test.c
   timing/scene.c)
+target_link_options(hidden_groups_test PRIVATE LINKER:--wrap=db_expiry_ms)
 virtual_test(repeating_test parley_chat
   lib/browser.c
   lib/people.c

@@ -418,7 +418,6 @@ const GROUPS = {
     'chat.archive': inOwnGroup([['chat.archive'], ['chat.unarchive']]),
     'chat.unarchive': inOwnGroup([['chat.unarchive']]),
     'chat.undelete': inOwnGroup([['chat.delete'], ['chat.undelete']]),
-    'chat.deleted': repeated('chat.deleted', {}, admin),
     'chat.delete': {
         async run(f) {
             const connection = await f.user.connect();
@@ -612,6 +611,7 @@ const ADMINISTRATION = {
     'admin.set': repeated('admin.set', { setting: 'notifications', value: 'text' }, admin),
     retention: repeated('retention', {}, admin),
     'admin.health': repeated('admin.health', {}, admin),
+    'chat.deleted': repeated('chat.deleted', {}, admin),
     'user.owned': repeated('user.owned', { user: 'heir' }, admin),
     'retention.count': repeated('retention.count', { kind: 'groups', days: 1 }, admin),
     'retention.set': repeated('retention.set', { kind: 'groups', days: 0 }, admin),

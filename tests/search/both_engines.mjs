@@ -207,6 +207,7 @@ export const BOTH_ENGINES = {
         assert.deepEqual(await found(ann, 'regretted'), []);
         await expireAll(cluster, short);
         await ann.ask('chat.delete', { c: doomed });
+        await cluster.parley('chat', 'delete', '--now', '--yes', doomed);
         await cluster.parley('user', 'erase', '--yes', 'cleo');
         await finds(ann, 'note', ['note kept', 'note corrected']);
         assert.deepEqual(await found(ann, gone.join(' OR ')), []);

@@ -55,7 +55,7 @@ export const SHARING = {
         await edit(moved, DIRECT, edited.s, 'corrected');
         await remove(moved, DIRECT, deleted.s);
         await expireAll(cluster, short);
-        await moved.ask('chat.delete', { c: doomed });
+        await cluster.parley('chat', 'delete', '--now', '--yes', doomed);
         await site.forgets('zombie');
         await finds(moved, 'from:me', ['corrected']);
         await cluster.stopFront(2); // Nothing can clean up after the late writes.

@@ -137,6 +137,8 @@ static int needs_purge(struct task *task, struct slice stream, const struct stre
         if (head->first <= 1) return 0; /* A deletion trims the chat. */
         int err = db_get(task, stream, slice_str(CHAT_DELETED), &deleted);
         if (err != 0 || deleted.version == 0) return err;
+        err = db_get(task, stream, slice_str(CHAT_UNDO_UNTIL), &deleted);
+        if (err != 0 || deleted.version != 0) return err; /* It may still come back. */
         /* Removing the last members changes the stream again, for a later round. */
         err = db_list(task, stream, slice_str(CHAT_MEMBER), 1, &members);
         if (err != 0 || members.len > 0) return err;

@@ -1,12 +1,10 @@
 /* chatd/db/life_cycle/undelete.c -- see undelete.h. */
 #include "chatd/db/life_cycle/undelete.h"
 
-#include <inttypes.h>
-
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/cluster.h"
-#include "chatd/db/conflicts.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/life_cycle/hidden.h"
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/tombstone.h"
@@ -14,30 +12,16 @@
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
-#define UNDO_MS (UNDO_DAYS * INT64_C(24) * 3600 * 1000)
-#define SAVED_KIND CHAT_UNDO CHAT_KIND
-#define SAVED_SETTINGS CHAT_UNDO CHAT_SETTINGS
-#define SAVED_TITLE CHAT_UNDO CHAT_TITLE
-#define SAVED_TOPIC CHAT_UNDO CHAT_TOPIC
-
 enum { JOINS_MAX = 100 }; /* The most members to bring back in one join event. */
-
-static int read_text(struct task *task, struct slice chat, const char *key, struct slice *out)
-{
-    struct item_view item = {0};
-    int err = db_get(task, chat, slice_str(key), &item);
-    *out = task_copy(task, item.value);
-    return err;
-}
 
 int hidden_state_read(struct task *task, struct slice chat, struct group_state *out)
 {
     struct slice kind;
     int err = group_state_read(task, chat, out);
     if (err != 0 || out->hidden_until_ms == 0) return err;
-    err = read_text(task, chat, SAVED_KIND, &kind);
-    if (err == 0) err = read_text(task, chat, SAVED_TITLE, &out->title);
-    if (err == 0) err = read_text(task, chat, SAVED_SETTINGS, &out->settings);
+    err = hidden_read_text(task, chat, SAVED_KIND, &kind);
+    if (err == 0) err = hidden_read_text(task, chat, SAVED_TITLE, &out->title);
+    if (err == 0) err = hidden_read_text(task, chat, SAVED_SETTINGS, &out->settings);
     out->rules = chat_rules_of(out->settings.data);
     out->archived = slice_is(kind, KIND_ARCHIVED);
     return err;
@@ -53,65 +37,7 @@ int hidden_member_read(struct task *task, struct slice chat, struct slice user,
     return err != 0 || item.version == 0 ? err : member_decode(item.value, out);
 }
 
-/* ---- hiding and purging ---- */
-
-int hidden_write(struct db_txn *txn, struct group_state *state, struct slice *body)
-{
-    static const char *const DROPPED[] = {CHAT_TITLE, CHAT_TOPIC, CHAT_SETTINGS, CHAT_PREVIEW};
-    struct task *task = txn->task;
-    struct slice topic;
-    int err = read_text(task, state->chat, CHAT_TOPIC, &topic);
-    if (state->hidden_until_ms == 0) state->hidden_until_ms = env_wall_ms(task->env) + UNDO_MS;
-    int64_t until_ms = state->hidden_until_ms;
-    db_set(txn, slice_str(CHAT_UNDO_UNTIL), task_format(task, "%" PRId64, until_ms));
-    db_set(txn, slice_str(CHAT_UNDO_SINCE), task_format(task, "%" PRId64, until_ms - UNDO_MS));
-    db_set(txn, slice_str(SAVED_KIND), slice_str(group_kind(state->rules, state->archived)));
-    db_set(txn, slice_str(SAVED_SETTINGS), state->settings);
-    db_set(txn, slice_str(SAVED_TITLE), state->title);
-    db_set(txn, slice_str(SAVED_TOPIC), topic);
-    for (size_t i = 0; i < ARRAY_COUNT(DROPPED); i++)
-        db_drop(txn, slice_str(DROPPED[i]));
-    *body = task_format(task, "{\"until\":%" PRId64 "}", until_ms);
-    return err;
-}
-
-static void drop_saved(struct db_txn *txn)
-{
-    static const char *const SAVED[] = {CHAT_UNDO_UNTIL, SAVED_KIND, SAVED_SETTINGS, SAVED_TITLE,
-                                        SAVED_TOPIC};
-    for (size_t i = 0; i < ARRAY_COUNT(SAVED); i++)
-        db_drop(txn, slice_str(SAVED[i]));
-}
-
-int hidden_forget(struct db_txn *txn)
-{
-    struct slice proofs;
-    drop_saved(txn);
-    db_drop(txn, slice_str(CHAT_UNDO_SINCE));
-    int err =
-        db_list(txn->task, txn->txn.stream, slice_str(CHAT_PROOF), ENCRYPTED_MEMBERS_MAX, &proofs);
-    for (struct item_view item; err == 0 && next_item(&proofs, &item);)
-        db_drop(txn, item.key);
-    return err;
-}
-
-/* The entry is read first, so that an outdated state never replaces a newer one. */
-static int list_update_once(struct task *task, struct slice chat)
-{
-    struct item_view entry, until;
-    int err = db_get(task, slice_str(HIDDEN_STREAM), chat, &entry);
-    if (err == 0) err = db_get(task, chat, slice_str(CHAT_UNDO_UNTIL), &until);
-    if (err != 0 || (entry.version == 0 && until.version == 0)) return err;
-    struct db_txn *txn = db_txn(task, slice_str(HIDDEN_STREAM));
-    db_if_version(txn, chat, entry.version);
-    db_set_or_drop(txn, chat, until.value);
-    return db_commit(txn);
-}
-
-int hidden_list_update(struct task *task, struct slice chat)
-{
-    return RETRY_CONFLICTS(task, list_update_once(task, chat));
-}
+/* ---- purging ---- */
 
 static int purge_if_due(struct task *task, struct slice chat, unsigned *count)
 {
@@ -185,6 +111,7 @@ static int discard_tombstone(const struct undeletion *job, struct slice key)
     db_if_absent(txn, slice_str(CHAT_DELETED));
     db_drop(txn, key);
     int err = db_commit(txn);
+    if (err == ERR_REJECTED) return ERR_NOT_FOUND; /* The group was deleted again. */
     return err == 0 ? ERR_REJECTED : err;
 }
 
@@ -218,7 +145,7 @@ static int return_members(struct undeletion *job)
         db_put(txn,
                (struct txn_set){db_name(task, CHAT_MEMBER, user), item.value, TXN_SET_STAMPED});
         if (roster.since != 0) err = roster_list_again(task, job->chat, roster.version, user);
-        entries[count++].user = user;
+        entries[count++] = (struct list_entry){.user = user};
     }
     db_if_absent(txn, slice_str(CHAT_DELETED));
     db_if_version(txn, slice_str(CHAT_ROSTER), roster.version);
@@ -267,7 +194,7 @@ int group_undelete(struct task *task, struct group_state *state, struct slice by
     struct slice topic;
     if (!state->deleted) return group_finish_undeletion(task, state->chat, by);
     if (state->hidden_until_ms == 0) return ERR_NO_STREAM;
-    int err = read_text(task, state->chat, SAVED_TOPIC, &topic);
+    int err = hidden_read_text(task, state->chat, SAVED_TOPIC, &topic);
     if (err != 0) return err;
     struct buf *body = task_buf(task);
     out_object(body);
@@ -285,7 +212,7 @@ int group_undelete(struct task *task, struct group_state *state, struct slice by
     db_set_or_drop(txn, slice_str(CHAT_TOPIC), topic);
     db_drop(txn, slice_str(CHAT_DELETED));
     db_drop(txn, slice_str(TOMBSTONE_NO_HISTORY));
-    drop_saved(txn);
+    hidden_drop_saved(txn);
     group_append_event(txn, EVENT_UNDELETE, by, buf_bytes(body));
     err = db_decide(txn);
     if (err != 0) return err;

@@ -14,8 +14,6 @@
 
 #include "chatd/db/group_state.h"
 
-enum { UNDO_DAYS = 7 };
-
 /* Like group_state_read, but a hidden group's title, settings, rules and `archived` are those from
  * before its deletion. */
 MUST_CHECK int hidden_state_read(struct task *task, struct slice chat, struct group_state *out);
@@ -32,14 +30,5 @@ MUST_CHECK int group_finish_undeletion(struct task *task, struct slice chat, str
 
 /* Purge the hidden groups whose week is over, unless they are held, and count them. */
 MUST_CHECK int hidden_purge_due(struct task *task, unsigned *count);
-
-/* ---- for group_state.c ---- */
-
-/* Make `txn` set the description aside, and return the body of the `delete` event. */
-MUST_CHECK int hidden_write(struct db_txn *txn, struct group_state *state, struct slice *body);
-/* Make `txn` drop what only an undeletion needs. */
-MUST_CHECK int hidden_forget(struct db_txn *txn);
-/* Make the group's entry in HIDDEN_STREAM match the group. */
-MUST_CHECK int hidden_list_update(struct task *task, struct slice chat);
 
 #endif /* CHATD_DB_LIFE_CYCLE_UNDELETE_H_ */

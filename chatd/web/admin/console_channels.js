@@ -84,7 +84,7 @@ export function channelsScreen(app) {
     /** @param {{c: string, title: string, until: number}} channel */
     const deletedRow = (channel) => {
         const undelete = async () => {
-            await client.groups.undelete(channel.c).catch((refusal) => {
+            await client.groups.undelete(channel.c).catch((/** @type {any} */ refusal) => {
                 if (refusal.t !== 'TAKEN') throw refusal;
                 throw new Error(t('Another channel has this name now. Rename that one first.'));
             });
@@ -101,7 +101,7 @@ export function channelsScreen(app) {
     const deletedSection = () =>
         deleted.pager.items.length === 0
             ? ''
-            : html`<h3>${t('Recently deleted')}</h3>
+            : html`<h2>${t('Recently deleted')}</h2>
                   ${deleted.render(t('Recently deleted'), deletedRow, '')}`;
     /** @param {OpenGroup} channel */
     const actions = (channel) => {
@@ -111,10 +111,10 @@ export function channelsScreen(app) {
             channel.archived = !archived;
         };
         const remove = async () => {
-            const question = t(
-                'Delete {name} and all its messages? You can undo this for 7 days.',
-                { name: `#${title}` },
-            );
+            const name = `#${title}`;
+            const question = client.feat.has('undelete')
+                ? t('Delete {name} and all its messages? You can undo this for 7 days.', { name })
+                : t('Delete {name} and all its messages? This cannot be undone.', { name });
             if (!(await confirmDialog(question, t('Delete channel')))) return;
             await client.groups.delete(c);
             list.remove(channel);

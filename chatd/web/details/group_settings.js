@@ -115,10 +115,14 @@ export function lifecycleCommands(app, one) {
         if (await confirmDialog(question, t('Archive'))) await client.groups.archive(c);
     };
     const remove = async () => {
-        const question = t(
-            'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.',
-            { channel },
-        );
+        const question = client.feat.has('undelete')
+            ? t(
+                  'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.',
+                  { channel },
+              )
+            : t('Delete {channel} and all its messages for everyone? This cannot be undone.', {
+                  channel,
+              });
         if (!(await confirmDialog(question, t('Delete')))) return;
         await client.groups.delete(c);
         if (app.active === one) app.close();

@@ -473,7 +473,11 @@ export default {
     'Delete channel': 'حذف القناة',
     'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
         'هل تريد حذف {channel} وكل رسائلها لدى الجميع؟ يمكن لمسؤول التراجع عن ذلك خلال 7 أيام.',
+    'Delete {channel} and all its messages for everyone? This cannot be undone.':
+        'هل تريد حذف {channel} وكل رسائلها لدى الجميع؟ لا يمكن التراجع عن ذلك.',
     'Delete message': 'حذف الرسالة',
+    'Delete {name} and all its messages? This cannot be undone.':
+        'هل تريد حذف {name} وكل رسائلها؟ لا يمكن التراجع عن ذلك.',
     'Delete {name} and all its messages? You can undo this for 7 days.':
         'هل تريد حذف {name} وكل رسائلها؟ يمكنك التراجع عن ذلك خلال 7 أيام.',
     'Delete section': 'حذف القسم',

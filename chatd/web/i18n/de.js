@@ -502,7 +502,11 @@ export default {
     'Delete channel': 'Channel löschen',
     'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
         '{channel} und alle Nachrichten darin für alle löschen? Ein Administrator kann das 7 Tage lang rückgängig machen.',
+    'Delete {channel} and all its messages for everyone? This cannot be undone.':
+        '{channel} und alle Nachrichten darin für alle löschen? Das lässt sich nicht rückgängig machen.',
     'Delete message': 'Nachricht löschen',
+    'Delete {name} and all its messages? This cannot be undone.':
+        '{name} mit allen Nachrichten löschen? Das lässt sich nicht rückgängig machen.',
     'Delete {name} and all its messages? You can undo this for 7 days.':
         '{name} mit allen Nachrichten löschen? Das lässt sich 7 Tage lang rückgängig machen.',
     'Delete section': 'Abschnitt löschen',

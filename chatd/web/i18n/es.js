@@ -491,7 +491,11 @@ export default {
     'Delete channel': 'Eliminar canal',
     'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
         '¿Eliminar {channel} y todos sus mensajes para todos? Un administrador puede deshacerlo durante 7 días.',
+    'Delete {channel} and all its messages for everyone? This cannot be undone.':
+        '¿Eliminar {channel} y todos sus mensajes para todos? No se puede deshacer.',
     'Delete message': 'Eliminar mensaje',
+    'Delete {name} and all its messages? This cannot be undone.':
+        '¿Eliminar {name} y todos sus mensajes? No se puede deshacer.',
     'Delete {name} and all its messages? You can undo this for 7 days.':
         '¿Eliminar {name} y todos sus mensajes? Se puede deshacer durante 7 días.',
     'Delete section': 'Eliminar sección',

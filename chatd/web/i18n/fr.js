@@ -500,7 +500,11 @@ export default {
     'Delete channel': 'Supprimer le canal',
     'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
         'Supprimer {channel} et tous ses messages pour tout le monde\u00a0? Un administrateur peut annuler cette action pendant 7 jours.',
+    'Delete {channel} and all its messages for everyone? This cannot be undone.':
+        'Supprimer {channel} et tous ses messages pour tout le monde\u00a0? Cette action est irréversible.',
     'Delete message': 'Supprimer le message',
+    'Delete {name} and all its messages? This cannot be undone.':
+        'Supprimer {name} et tous ses messages\u00a0? Cette action est irréversible.',
     'Delete {name} and all its messages? You can undo this for 7 days.':
         'Supprimer {name} et tous ses messages\u00a0? Vous pouvez annuler cette action pendant 7 jours.',
     'Delete section': 'Supprimer la section',

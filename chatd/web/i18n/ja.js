@@ -490,7 +490,11 @@ export default {
     'Delete channel': 'チャンネルを削除',
     'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.':
         '{channel}とそのすべてのメッセージを削除しますか？全員の画面から削除されます。管理者は7日間、この操作を元に戻せます。',
+    'Delete {channel} and all its messages for everyone? This cannot be undone.':
+        '{channel}とそのすべてのメッセージを削除しますか？全員の画面から削除されます。この操作は元に戻せません。',
     'Delete message': 'メッセージを削除',
+    'Delete {name} and all its messages? This cannot be undone.':
+        '{name}とそのすべてのメッセージを削除しますか？この操作は元に戻せません。',
     'Delete {name} and all its messages? You can undo this for 7 days.':
         '{name}とそのすべてのメッセージを削除しますか？この操作は7日間、元に戻せます。',
     'Delete section': 'セクションを削除',

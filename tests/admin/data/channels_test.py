@@ -283,6 +283,7 @@ class Archive(Channel):
             owner.do("chat.unarchive", c=chat)
         self.assertEqual(owner.ask("chat.archive", c=chat).get("t"), "QUOTA")
         owner.do("chat.delete", c=chat)
+        self.assertEqual(owner.ask("chat.undelete", c=chat).get("t"), "QUOTA")
 
 
 class Delete(Channel):

@@ -105,7 +105,7 @@ class Deletion(unittest.TestCase):
         for words, name in (("hold list", "case"), ("user list", "kept@example.org"), ("usergroup list", "crew"),
                             ("namespace list", "shop")):
             self.assertIn(name, helper(*words.split()))
-        helper("chat", "delete", "kept", "--yes")  # Other tests count what the default policy would delete.
+        helper("chat", "delete", "kept", "--now", "--yes")  # Other tests count what the default policy would delete.
 
     def test_a_policy_that_deletes_nothing_now_needs_no_answer(self):
         User("ben").send("d/ben/ben", "today")

@@ -22,6 +22,28 @@ class Namespaces(OneNodeCase):
         return application.ask("stream.append", stream="s", key=payload[:8].hex(), encoding="base64",
                                records=[base64.b64encode(payload).decode()])
 
+    def test_a_restore_deletes_a_stream_again_unless_it_goes_back_in_time(self):
+        shop = self.application("create", "shop")
+        for stream in "cust/7", "trimmed", "reused":
+            shop.do("stream.append", stream=stream, key="1", records=["old"])
+        shop.do("stream.delete", stream="reused")
+        shop.do("stream.append", stream="reused", key="2", records=["new"])
+        cli("backup", "backups").ok()
+        shop.do("stream.delete", stream="cust/7")
+        shop.do("stream.retention", stream="trimmed", trim=2)
+        self.alice.do("me.prefs", receipts=False)
+        cli("backup", "revocations", "backups").ok()
+
+        def contents():
+            return [cli("stream", "read", f"shop/{name}").stdout for name in ("cust/7", "trimmed", "reused")]
+
+        self.restore("backups").want("the count", 0, "deleted 1 application stream again")
+        self.assertEqual([("old" in text, "new" in text) for text in contents()],
+                         [(False, False), (True, False), (False, True)])
+        self.assertIs(self.alice.ask("me.prefs")["receipts"], False)
+        self.restore("backups", "--until", "0s").want("the list", 0, "are back", "  shop/cust/7")
+        self.assertIn("old", contents()[0])
+
     def payloads(self, application):
         return [base64.b64decode(one["base64"]) for one in application.ask("stream.read", stream="s")["records"]]
 

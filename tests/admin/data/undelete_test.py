@@ -31,9 +31,11 @@ class Undelete(MonthlyCase):
         alice.do("chat.role", c=chat, users=["bob"], role="admin")
         alice.send(chat, "late word")
         cli("retention", chat, "--days", 30, "--yes").ok()
+        bob.do("chat.mine", c=chat, mute=True)
 
         def view():
             return (self.roles(), bob.download(chat, file), cli("retention", chat, "--json").json["keep_ms"],
+                    bob.chats().get("Party", {}).get("mute"),
                     [bob.ask("chat.get", c=chat)[field] for field in ("title", "topic", "count")],
                     [(texts(who, chat), list(who.chats()), len(who.ask("find", q="word").get("hits", [])))
                      for who in (bob, cy)])
@@ -43,8 +45,8 @@ class Undelete(MonthlyCase):
         self.assertEqual(before[-1][1], (["late word"], ["Party"], 1))
         alice.do("chat.delete", c=chat)
         for who in alice, bob:
-            self.assertEqual((who.ask("hist", c=chat)["code"], who.download(chat, file), who.ask("find", q="word")["hits"]),
-                             (404, 404, []))
+            self.assertEqual((who.ask("hist", c=chat)["code"], who.download(chat, file)), (404, 404))
+            self.assertEqual(who.ask("find", q="word")["hits"], [])
         self.assertEqual(bob.ask("chat.undelete", c=chat)["code"], 403, "only the owner")
         self.parley("chat", "restore", "Party", "--dry-run").want("a preview", 0, "would bring back")
         self.assertEqual(alice.ask("hist", c=chat)["code"], 404)
@@ -90,6 +92,17 @@ class Undelete(MonthlyCase):
         self.parley("chat", "delete", "--now", "--yes", self.chat).ok()
         self.assertEqual(self.alice.ask("chat.undelete", c=self.chat)["code"], 404)
         self.assertNotIn("secret", cli("chat", "tail", self.chat).out)
+
+    def test_a_backup_from_after_an_undeletion_has_the_channel(self):
+        cli("backup", "backups").ok()
+        for op in "chat.delete", "chat.undelete":
+            self.alice.do(op, c=self.chat)
+            cli("backup", "backups").ok()
+        self.alice.send(self.chat, "after")
+        cli("backup", "backups").ok()
+        cli("chat", "delete", "--now", "--yes", self.chat).ok()
+        copy = self.parley("chat", "restore", "backups", self.chat, "--json").ok().json["c"]
+        self.assertIn("after", texts(self.bob, copy))
 
     def test_a_restore_repeats_a_deletion_and_its_undoing_with_the_changes_around_them(self):
         alice, chat = self.alice, self.chat

@@ -400,6 +400,35 @@ Test(hooks, an_outgoing_webhook_ends_when_its_group_is_encrypted)
     receiver_close(&receiver);
 }
 
+Test(hooks, an_outgoing_webhook_pauses_while_its_group_can_be_undeleted)
+{
+    struct receiver receiver;
+    char args[256];
+    allow_receiver();
+    receiver_open(&receiver);
+    snprintf(args, sizeof(args), "webhook add Archive --to http://127.0.0.1:%u/in --chat",
+             receiver.port);
+    json_t *hook = parley(args, group);
+    say_in_group(1, "before");
+    free(take_signed(&receiver, text_of(hook, "secret"), "msg", "before"));
+    say(&alice, "{\"i\":4,\"chat.delete\":{\"c\":\"%s\"}}", group);
+    expect_ok(&alice, 4);
+    receiver_answer(&receiver, 204, ""); /* Only now does the relay read on. */
+    struct pollfd request = {.fd = receiver.listener, .events = POLLIN};
+    cr_assert_eq(poll(&request, 1, 2000), 0, "an event of a hidden group was posted");
+    cr_assert(has_outgoing_webhooks());
+
+    say(&alice, "{\"i\":5,\"chat.undelete\":{\"c\":\"%s\"}}", group);
+    expect_ok(&alice, 5);
+    say_in_group(2, "afterward");
+    for (bool posted = false; !posted; receiver_answer(&receiver, 204, "")) {
+        receiver_take(&receiver);
+        posted = strstr(receiver.body, "afterward") != NULL;
+    }
+    json_decref(hook);
+    receiver_close(&receiver);
+}
+
 /* A relay delivers a webhook's events. After a 410 response, the relay pauses and waits for the
  * webhook to be deleted. This test deletes the webhook before the response, so the relay is still
  * paused at shutdown. The sanitizer fails the test if shutdown leaves the relay's timer running. */

@@ -103,7 +103,8 @@ Test(lists, the_latest_membership_wins_in_any_order)
         bool last = round % 2 == 0;
         for (unsigned i = 0; i < TIMES; i++) {
             struct list_entry entry = {name_of(name, "u", 0),
-                                       {(TIMES - 1 - order[i]) % 2 == 0 ? last : !last, order[i]}};
+                                       {(TIMES - 1 - order[i]) % 2 == 0 ? last : !last, order[i]},
+                                       false};
             lists_write(grid.client, name_of(chat, "c/g", round), &entry, 1, write_done, &open);
             world_run_for(grid.world, world_random(grid.world) % 2000);
         }

@@ -337,7 +337,8 @@ void run_examples(example_runner *run)
         if (strcmp(rows[i].name, "find") == 0) await_found();
         if (strcmp(rows[i].name, "command") == 0) add_command();
         if (strcmp(rows[i].name, "action") == 0) post_button(args);
-        if (strstr(rows[i].name, "archive") != NULL || strcmp(rows[i].name, "chat.delete") == 0)
+        if (strstr(rows[i].name, "archive") != NULL || strcmp(rows[i].name, "chat.delete") == 0 ||
+            strcmp(rows[i].name, "chat.undelete") == 0)
             use_spare_group(args);
         json_t *ok = strcmp(rows[i].name, "chat.encrypt") == 0
                          ? encrypt_as_frank(run, args)

@@ -170,7 +170,7 @@ static bool works_once(const char *op)
     snprintf(name, sizeof(name), " %s ", op);
     return strstr(
                " keys.upload chat.encrypt command action bot.adopt report.delete me.password "
-               "me.passkey.new stream.renew ",
+               "me.passkey.new stream.renew chat.undelete ",
                name) != NULL;
 }
 
@@ -815,6 +815,18 @@ static void hear_verified_backup(void)
     json_decref(ask_ok(&alice, "admin.health", json_object()));
 }
 
+static void hear_deleted_groups(void)
+{
+    for (int i = 0; i <= 50; i++) {
+        json_t *made =
+            ask_ok(&alice, "chat.new", json_pack("{s:o}", "key", json_sprintf("deleted%d", i)));
+        json_decref(
+            ask_ok(&alice, "chat.delete", json_pack("{s:O}", "c", json_object_get(made, "c"))));
+        json_decref(made);
+    }
+    json_decref(ask_ok(&alice, "chat.deleted", json_object()));
+}
+
 static void expect_heard(const char *name, const struct field *field)
 {
     for (; field->name != NULL; field++)
@@ -858,6 +870,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_call();
     hear_hits();
     hear_keys();
+    hear_deleted_groups();
     hear_timers();
     hear_ranges();
     hear_pending_gaps();

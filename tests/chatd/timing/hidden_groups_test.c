@@ -3,10 +3,22 @@
  * Method: the test moves the wall clock of all programs. undelete_test covers what returns. */
 #include <criterion/criterion.h>
 
+#include "chatd/db/cluster.h"
 #include "tests/chatd/timing/scene.h"
 
 /* SWEEP_MS covers one run of the sweep. */
 enum { SWEEP_MS = 11 * 60 * 1000, DAY_MS = 24 * 3600 * 1000 };
+
+static bool clock_is_trusted; /* The nodes would take days to trust a clock that has jumped. */
+
+// NOLINTBEGIN(bugprone-reserved-identifier): the linker's --wrap option prescribes these names.
+__typeof__(db_expiry_ms) __real_db_expiry_ms, __wrap_db_expiry_ms;
+
+int64_t __wrap_db_expiry_ms(struct task *task)
+{
+    return clock_is_trusted ? env_wall_ms(task->env) : __real_db_expiry_ms(task);
+}
+// NOLINTEND(bugprone-reserved-identifier)
 
 TestSuite(hidden_groups, .init = scene_set_up, .fini = scene_tear_down);
 
@@ -18,6 +30,7 @@ static void pass_days(int64_t days)
 
 Test(hidden_groups, each_deletion_can_be_undone_for_seven_days)
 {
+    clock_is_trusted = true;
     must("ann#", "send", MESSAGE ",'key':'one'");
     for (int round = 0; round < 2; round++) {
         must("ann#", "chat.delete", "'c':'$C'");
@@ -29,4 +42,11 @@ Test(hidden_groups, each_deletion_can_be_undone_for_seven_days)
     must("ann#", "chat.delete", "'c':'$C'");
     pass_days(7);
     cr_expect_eq(attempt("ann#", "chat.undelete", "'c':'$C'"), 404);
+}
+
+Test(hidden_groups, a_clock_that_jumps_ahead_does_not_end_the_week)
+{
+    must("ann#", "chat.delete", "'c':'$C'");
+    pass_days(365);
+    must("ann#", "chat.undelete", "'c':'$C'");
 }

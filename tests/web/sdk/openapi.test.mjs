@@ -44,6 +44,7 @@ const PREPARE = {
     'chat.archive': spareGroup,
     'chat.unarchive': spareGroup,
     'chat.delete': spareGroup,
+    'chat.undelete': spareGroup,
     async 'chat.encrypt'() {
         for (const user of [cluster.user('frank'), cluster.user('grace')])
             for (const op of ['keys.upload', 'keys.identity', 'keys.secret'])
