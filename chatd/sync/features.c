@@ -3,7 +3,6 @@
 
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
-#include "log/base/level.h"
 
 /* Operations left out of `feat`, because every server version supports them or another feature name
  * covers them. */
@@ -68,13 +67,12 @@ void features_of_operations(const struct op_row rows[], size_t count, struct buf
     }
 }
 
-void features_write(const struct front *front, unsigned level, struct buf *out)
+void features_write(const struct front *front, struct buf *out)
 {
     out_array(out);
     out_raw(out, slice_str(EXTENSIONS));
     if (front->operations.len > 0) out_raw(out, front->operations);
     for (size_t i = 0; i < ARRAY_COUNT(CONDITIONAL); i++)
         if (CONDITIONAL[i].enabled(front)) out_string(out, slice_str(CONDITIONAL[i].name));
-    if (level >= LEVEL_UNDELETE) out_string(out, slice_str("undelete"));
     out_array_end(out);
 }

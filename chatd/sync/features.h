@@ -13,6 +13,6 @@ struct front;
 /* Append the names of the operations that are announced unconditionally, as JSON array items. */
 void features_of_operations(const struct op_row rows[], size_t count, struct buf *out);
 /* Append the complete `feat` array. */
-void features_write(const struct front *front, unsigned level, struct buf *out);
+void features_write(const struct front *front, struct buf *out);
 
 #endif /* CHATD_SYNC_FEATURES_H_ */

@@ -186,7 +186,7 @@ static void hello_answer(struct hello *hello)
     out_limits(front, &ok);
     out_key_string(&ok, "encryption", slice_str(org_encryption(session->worker)));
     out_key(&ok, "feat");
-    features_write(front, client_level(session->worker->client), &ok);
+    features_write(front, &ok);
     out_object_end(&ok);
     call_ok(&hello->call, &ok);
     if (hello->admitted) {

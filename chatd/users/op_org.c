@@ -1,7 +1,9 @@
 /* chatd/users/op_org.c -- org.get and org.set: the organization's profile. */
+#include "chatd/db/life_cycle/hidden.h"
 #include "chatd/db/org_profile.h"
 #include "chatd/db/photo.h"
 #include "chatd/rpc/rpc.h"
+#include "log/base/level.h"
 
 static int reply_org(struct rpc *rpc, bool with_channels)
 {
@@ -19,6 +21,8 @@ static int reply_org(struct rpc *rpc, bool with_channels)
         out_string(out, org.channels[i]);
     out_array_end(out);
     if (org.sample_ms != 0) out_key_bool(out, "sample", true);
+    out_key_uint(out, "undo_days",
+                 client_level(rpc->task->client) >= LEVEL_UNDELETE ? UNDO_DAYS : 0);
     return 0;
 }
 
@@ -80,6 +84,8 @@ static const struct field ORG_FIELDS[] = {
     MAYBE("meeting_link", "string", "the template for [meeting links](PROTOCOL.md#meeting-links)"),
     ALWAYS("channels", "chat[]", "the groups that new members join; a guest gets none"),
     MAYBE("sample", "bool", "`true` if `parley dev --demo` filled the cluster with sample data"),
+    ALWAYS("undo_days", "int",
+           "for how many days `chat.delete` can be undone: 7, or 0 below cluster level 15"),
     {0}};
 
 const struct op_row ORG_OPS[] = {
@@ -99,7 +105,7 @@ const struct op_row ORG_OPS[] = {
          OPTIONAL("meeting_link", STRING, MEETING_LINK_FORMAT, .max = MEETING_LINK_BYTES_MAX)),
      .answers = ORG_FIELDS,
      .example = "{\"name\":\"Acme\",\"channels\":[]}",
-     .answer = "{\"name\":\"Acme\",\"channels\":[]}"},
+     .answer = "{\"name\":\"Acme\",\"channels\":[],\"undo_days\":7}"},
 
     {.name = "org.get",
      .guards = GUARD_READ_ONLY,
@@ -108,6 +114,6 @@ const struct op_row ORG_OPS[] = {
      .fields = NO_FIELDS,
      .answers = ORG_FIELDS,
      .example = "{}",
-     .answer = "{\"name\":\"Acme\",\"channels\":[]}"},
+     .answer = "{\"name\":\"Acme\",\"channels\":[],\"undo_days\":7}"},
     {0},
 };

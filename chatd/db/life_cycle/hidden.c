@@ -7,7 +7,7 @@
 #include "chatd/db/roster.h"
 #include "log/base/pack.h"
 
-#define UNDO_MS (7 * INT64_C(24) * 3600 * 1000)
+#define UNDO_MS (UNDO_DAYS * INT64_C(24) * 3600 * 1000)
 
 int hidden_read_text(struct task *task, struct slice chat, const char *key, struct slice *out)
 {

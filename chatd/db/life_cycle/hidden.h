@@ -8,6 +8,8 @@
 
 #include "chatd/db/group_state.h"
 
+enum { UNDO_DAYS = 7 };
+
 #define SAVED_KIND CHAT_UNDO CHAT_KIND
 #define SAVED_SETTINGS CHAT_UNDO CHAT_SETTINGS
 #define SAVED_TITLE CHAT_UNDO CHAT_TITLE

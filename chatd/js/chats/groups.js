@@ -149,6 +149,11 @@ export class Groups {
         return this.change('chat.unarchive', c, {});
     }
 
+    /** Whether `delete` can be undone, which is not so until an upgrade from 0.5 is complete. */
+    async canUndelete() {
+        return (await this.client.session.request('org.get', {})).undo_days > 0;
+    }
+
     /** Bring back a group within 7 days of `delete`. @param {string} c */
     async undelete(c) {
         await this.client.session.request('chat.undelete', { c });

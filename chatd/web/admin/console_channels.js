@@ -112,7 +112,7 @@ export function channelsScreen(app) {
         };
         const remove = async () => {
             const name = `#${title}`;
-            const question = client.feat.has('undelete')
+            const question = (await client.groups.canUndelete())
                 ? t('Delete {name} and all its messages? You can undo this for 7 days.', { name })
                 : t('Delete {name} and all its messages? This cannot be undone.', { name });
             if (!(await confirmDialog(question, t('Delete channel')))) return;

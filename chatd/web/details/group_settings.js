@@ -115,7 +115,7 @@ export function lifecycleCommands(app, one) {
         if (await confirmDialog(question, t('Archive'))) await client.groups.archive(c);
     };
     const remove = async () => {
-        const question = client.feat.has('undelete')
+        const question = (await client.groups.canUndelete())
             ? t(
                   'Delete {channel} and all its messages for everyone? An administrator can undo this for 7 days.',
                   { channel },
