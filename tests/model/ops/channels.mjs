@@ -79,13 +79,11 @@ export default {
         weight: 0.2,
         async run(t) {
             const owner = outsider(t);
-            const { c } = await t.request(owner, 'chat.new', { key: 'spared' });
-            await t.request(owner, 'send', { c, key: 'one', k: 'msg', b: { text: 'hello' } });
+            const { c } = await t.request(owner, 'chat.new', { key: 'spared', topic: 'kept' });
             await t.request(owner, 'chat.delete', { c }, [], { once: true });
             await t.request(owner, 'chat.undelete', { c }, [], { once: true });
-            const { ev } = await t.request(owner, 'hist', { c, from: 1 });
-            const texts = ev.filter(({ k }) => k === 'msg').map(({ b }) => b.text);
-            expectEqual(texts, ['hello'], 'an undeleted channel differs', c);
+            const { topic, role, first } = await t.request(owner, 'chat.get', { c });
+            expectEqual([topic, role, first], ['kept', 'owner', 1], 'an undeleted chat differs', c);
         },
     },
 
