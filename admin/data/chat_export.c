@@ -3,6 +3,7 @@
 #include "admin/cli/find_chat.h"
 #include "admin/cli/sync.h"
 #include "admin/data/export.h"
+#include "chatd/db/group_state.h"
 
 struct chat_export_options {
     struct in_bucket_options bucket;
@@ -22,9 +23,22 @@ static int export_one(struct export *export)
     return export_chat(export, slice_str(export->chat));
 }
 
+/* A deleted channel is left out during its week to undo, unless it is held. */
+static int export_unless_hidden(void *arg, struct slice chat)
+{
+    struct export *export = arg;
+    struct task *task = export->cli->link->task;
+    const struct task_block *mark = task_mark(task);
+    struct group_state state = {0};
+    int err = group_state_read(task, chat, &state);
+    task_free_since(task, mark);
+    if (err != 0 && err != ERR_NO_STREAM) return err;
+    return state.hidden_until_ms != 0 && !state.held ? 0 : export_chat(export, chat);
+}
+
 static int export_all(struct export *export)
 {
-    return sync_chats(export->cli->link, export_chat, export);
+    return sync_chats(export->cli->link, export_unless_hidden, export);
 }
 
 static int run(struct cli *cli)

@@ -88,6 +88,8 @@ class Undelete(MonthlyCase):
     def test_a_purged_channel_does_not_return(self):
         self.alice.send(self.chat, "secret")
         self.alice.do("chat.delete", c=self.chat)
+        self.parley("chat", "export", "all", "out").ok()
+        self.assertFalse([path for path in Path("out").rglob("*.*") if b"secret" in path.read_bytes()])
         self.parley("chat", "delete", "--now", self.chat).want("no confirmation", 2, "1 message", "--yes")
         self.parley("chat", "delete", "--now", "--yes", self.chat).ok()
         self.assertEqual(self.alice.ask("chat.undelete", c=self.chat)["code"], 404)
