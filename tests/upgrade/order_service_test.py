@@ -179,7 +179,8 @@ class Orders(ClusterCase):
             self.streams.retention(limited, max_bytes=1)
             for order in self.customer.open:
                 info = self.streams.info(order)  # Nobody confirms the restores, so the position needs its epoch.
-                self.streams.retention(order, trim=f"{info['last'] - 1}@{info['epoch']}")
+                if info["last"] > 0:  # A restore may have lost the whole order.
+                    self.streams.retention(order, trim=f"{info['last'] - 1}@{info['epoch']}")
         self.wait(lambda: self.streams.info(limited)["first"] > 1, "the retention policy is applied")
 
     def restore(self, times=1):
