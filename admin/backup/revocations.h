@@ -7,9 +7,10 @@
  * message content. Each `struct revocation` is called an entry.
  *
  * Owns: its entries, until revocations_free. Bounds: all entries are in memory, and take about 500
- * bytes per user, 150 per member who left or changed roles, and 3 per deleted message. Thread:
- * blocks, and runs the event loop. Errors: 0 or an ERR_*, unless stated otherwise. Format:
- * log/FORMAT.md, chapter "A backup". Tests: web_restore_test, revocations_fuzz. */
+ * bytes per user, 150 per member who left or changed roles and per deleted stream, and 3 per
+ * deleted message. Thread: blocks, and runs the event loop. Errors: 0 or an ERR_*, unless stated
+ * otherwise. Format: log/FORMAT.md, chapter "A backup". Tests: web_restore_test, revocations_fuzz.
+ */
 #ifndef ADMIN_BACKUP_REVOCATIONS_H_
 #define ADMIN_BACKUP_REVOCATIONS_H_
 
@@ -32,7 +33,7 @@ enum revocation_kind {
     REVOKED_GROUP,  /* What a group's settings allow, and whether it is archived. */
     REVOKED_FORKS,  /* The cluster's fork points (fork.h), which are stored like a revocation. */
     /* The custom emoji, or a user's timers, that still exist. For an application's stream, `last`
-       is where it ended when it was last deleted. */
+     * is where it ended when it was last deleted. */
     REVOKED_LIST,
     REVOKED_KINDS_END
 };
