@@ -1,6 +1,7 @@
 /* admin/parley.c -- the operator's command: the list of its subcommands. Each one is declared at
  * the end of its own file (admin/README.md). */
 #include "admin/cli/cli.h"
+#include "admin/cli/removed_flags.h"
 #include "chatd/libraries.h"
 #include "raft/program/front_page.h"
 
@@ -161,6 +162,7 @@ int main(int argc, char **argv)
     };
     libraries_init();
     int rv = commands_run_with_page(&parley, &(struct front_page){DAILY, GROUPS}, argc, argv);
+    if (rv == EXIT_USAGE) removed_flags_explain(argc, argv);
     cli_disconnect(&cli);
     return rv;
 }

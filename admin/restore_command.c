@@ -9,7 +9,7 @@ enum { DRILL_PORT = 17000 };
 
 struct restore_command_options {
     struct restore_options restore;
-    bool drill, stop;
+    bool drill;
     const char *dir;
     uint64_t port;
 };
@@ -17,14 +17,13 @@ struct restore_command_options {
 static const struct command_option OPTIONS[] = {
     {"drill", NULL, "Test the backup: run a copy on this machine that cannot touch anything real",
      OPTION_FLAG(restore_command_options, drill)},
-    {"stop", NULL, "With --drill, only check the restore: start no front-end, and delete the copy",
-     OPTION_FLAG(restore_command_options, stop)},
     {"dir", "DIR", "Keep the drill in DIR, replacing any earlier drill there (default: drill)",
      OPTION_NONEMPTY(restore_command_options, dir)},
     {"port", "P", "Set the drill's base port; its web client is on P+1001 (default: 17000)",
      OPTION_NUMBER(restore_command_options, port, 1, 64400, "as the port", 0)},
     {"dry-run", NULL,
-     "Check the backup and any --nodes, print what would be restored, and change nothing",
+     "Check the backup and any --nodes, print what would be restored, and change nothing; with "
+     "--drill, restore a copy and delete it",
      OPTION_FLAG(restore_command_options, restore.dry_run)},
     {"until", "DATE",
      "Restore the latest state that the backups have from DATE or earlier, such as '2026-12-24 "
@@ -39,13 +38,6 @@ static const struct command_option OPTIONS[] = {
      "Reapply the deletions and access revocations in a newer folder or its recovery file; with "
      "'none', data deleted after the backup comes back",
      OPTION_NONEMPTY(restore_command_options, restore.revocations)},
-    {"revocations-key", "FILE",
-     "Decrypt the --revocations folder with FILE, as after a change of the key (default: --key)",
-     OPTION_NONEMPTY(restore_command_options, restore.revocations_key)},
-    {"objects", "DIR",
-     "Put missing cold history and uploads back into the S3 buckets that logd.ini and chatd.ini in "
-     "DIR name (default: /etc/parley)",
-     OPTION_NONEMPTY(restore_command_options, restore.objects)},
     {"salvage", NULL,
      "Restore whatever is readable; damaged partitions may be out of date or empty",
      OPTION_FLAG(restore_command_options, restore.salvage)},
@@ -55,17 +47,15 @@ static const struct command_option OPTIONS[] = {
 
 static int run_drill(struct cli *cli, const struct restore_command_options *options)
 {
-    const struct restore_options *restore = &options->restore;
-    if (restore->dry_run) return cli_fail(EXIT_USAGE, "give either --drill or --dry-run, not both");
-    if (cli->nodes_count > 0 || restore->replicas != 0)
+    struct restore_options restore = options->restore;
+    restore.dry_run = false;
+    if (cli->nodes_count > 0 || restore.replicas != 0)
         return cli_fail(EXIT_USAGE,
                         "a drill starts its own node: leave out --nodes and --replicas");
-    if (restore->objects[0] != '\0')
-        return cli_fail(EXIT_USAGE, "a drill never writes to a bucket: leave out --objects");
     cli->port = options->port != 0 ? options->port : DRILL_PORT;
     cli->tls = (struct tls_settings){0}; /* A drill has its own certificate authority. */
     int rv = cli_absolute(options->dir[0] != '\0' ? options->dir : "drill", cli->dir);
-    return rv != 0 ? rv : dev_drill(cli, restore, cli->words[0], options->stop);
+    return rv != 0 ? rv : dev_drill(cli, &restore, cli->words[0], options->restore.dry_run);
 }
 
 static int run(struct cli *cli)
@@ -73,11 +63,9 @@ static int run(struct cli *cli)
     const struct restore_command_options *options = cli->options;
     bool dry_run = options->restore.dry_run;
     struct restore_job job;
-    if (options->restore.revocations_key[0] != '\0' && options->restore.revocations[0] == '\0')
-        return cli_fail(EXIT_USAGE, "--revocations-key requires --revocations");
     if (options->drill) return run_drill(cli, options);
-    if (options->dir[0] != '\0' || options->port != 0 || options->stop)
-        return cli_fail(EXIT_USAGE, "--dir, --port and --stop require --drill");
+    if (options->dir[0] != '\0' || options->port != 0)
+        return cli_fail(EXIT_USAGE, "--dir and --port require --drill");
     int rv = dry_run && cli->nodes_count == 0 ? restore_open_offline(cli, &options->restore, &job)
                                               : restore_open(cli, &options->restore, &job);
     if (rv != 0) return rv;

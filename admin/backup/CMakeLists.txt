@@ -13,6 +13,7 @@ target_sources(parley PRIVATE
   continuous/stage.c
   continuous/tail.c
   continuous/writer.c
+  counts.c
   cut/cut.c
   cut/rows_copy.c
   dispute.c

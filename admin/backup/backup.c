@@ -14,7 +14,6 @@
 #include "admin/backup/objects/copy.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/repository/bucket_rules.h"
-#include "admin/backup/repository/env_file.h"
 #include "admin/backup/repository/erasure.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/revocations.h"
@@ -26,6 +25,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/machine.h"
+#include "admin/cli/prompt.h"
 #include "admin/cli/size_text.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
@@ -38,10 +38,8 @@
 
 struct backup_options {
     struct folder_options folder;
-    uint64_t every_s;
     uint64_t rate_mib;
-    bool quick, full, monthly, new_folder;
-    const char *settings, *objects;
+    bool full;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -49,26 +47,11 @@ static const struct command_option OPTIONS[] = {
      "Limit the transfer rate to MIB mebibytes per second (default: as saved by `parley backup "
      "init`, or 32)",
      OPTION_NUMBER(backup_options, rate_mib, 1, BACKUP_RATE_MIB_MAX, "MiB per second", 0)},
-    {"quick", NULL,
-     "Check only the sizes of the files from earlier backups, instead of reading them",
-     OPTION_FLAG(backup_options, quick)},
     {"full", NULL,
-     "Copy all rows again, so that erased data goes when the earlier backups are deleted",
+     "Copy all rows again, so that erased data goes when the earlier backups are deleted; after a "
+     "rollback, continue without the later changes",
      OPTION_FLAG(backup_options, full)},
-    {"monthly", NULL,
-     "Write to a subfolder for this month, such as FOLDER/2026-12, and start another one after a "
-     "restore",
-     OPTION_FLAG(backup_options, monthly)},
-    {"new-folder", NULL, "With --monthly, start another subfolder now, as after a rollback",
-     OPTION_FLAG(backup_options, new_folder)},
-    {"settings", "DIR",
-     "Also back up the settings and secrets in DIR, such as /etc/parley (requires --key)",
-     OPTION_NONEMPTY(backup_options, settings)},
-    {"objects", "DIR",
-     "Also back up cold history and uploads from the S3 buckets that logd.ini and chatd.ini in DIR "
-     "name",
-     OPTION_NONEMPTY(backup_options, objects)},
-    {OPTION_EVERY(backup_options)},
+    {OPTION_YES},
     {OPTION_GROUP(backup_options, folder, FOLDER_OPTIONS)},
     {0},
 };
@@ -85,6 +68,7 @@ struct job {
     struct chain_reader reader;
     struct rows_copy rows;
     struct object_copy objects;
+    const char *bucket_settings; /* From scheduled_bucket_settings. */
     /* The cluster may have been rolled back, so the folder's existing files cannot be reused. */
     bool rolled_back;
     bool quick; /* Check only the sizes of earlier backups' files, without reading them. */
@@ -152,7 +136,9 @@ static int folder_lock_and_load(struct job *job)
     if (err == 0) err = backup_numbers(env, path, &numbers);
     if (err != 0) return folder_fail(&job->folder, path, err);
     backup_tidy(env, path);
-    job->quick = job->options->quick && !damage_is_reported(&job->folder, path);
+    /* The nightly verification reads the scheduled repository. */
+    job->quick = job->cli->words[0] == NULL && !job->options->full &&
+                 !damage_is_reported(&job->folder, path);
     int rv = load_previous(job);
     if (rv != 0) return rv;
     job->objects.previous = job->rolled_back || job->options->full ? 0 : job->backup.number;
@@ -164,13 +150,16 @@ static int folder_lock_and_load(struct job *job)
 
 static int copy_rows(struct job *job)
 {
-    job->rows = (struct rows_copy){.survey = &job->survey,
-                                   .nodes_count = job->cli->nodes_count,
-                                   .folder = &job->folder,
-                                   .backup = &job->backup,
-                                   .reader = &job->reader,
-                                   .rate_mib = job->options->rate_mib,
-                                   .rolled_back = job->rolled_back};
+    job->rows = (struct rows_copy){
+        .survey = &job->survey,
+        .nodes_count = job->cli->nodes_count,
+        .folder = &job->folder,
+        .backup = &job->backup,
+        .reader = &job->reader,
+        .rate_mib = job->options->rate_mib != 0
+                        ? job->options->rate_mib
+                        : scheduled_rate_mib(job->link->task, job->cli->words[0]),
+        .rolled_back = job->rolled_back};
     return rows_copy_run(&job->rows);
 }
 
@@ -179,11 +168,11 @@ static int copy_objects(struct job *job)
     job->objects = (struct object_copy){.folder = &job->folder,
                                         .backup = &job->backup,
                                         .previous = job->objects.previous,
-                                        .settings = job->options->objects,
+                                        .settings = job->bucket_settings,
                                         .quick = job->quick,
                                         .admit = rows_copy_admit,
                                         .arg = &job->rows};
-    return (job->options->objects[0] != '\0' ? object_copy_run : object_copy_omit)(&job->objects);
+    return (job->bucket_settings[0] != '\0' ? object_copy_run : object_copy_omit)(&job->objects);
 }
 
 /* Whether this command has read every file that the new backup needs. */
@@ -197,7 +186,7 @@ static bool is_verified(const struct job *job)
 static bool omits_cold_history(const struct job *job)
 {
     struct hot_rule rules[HOT_KINDS];
-    return job->options->objects[0] == '\0' && hot_rules_read(job->link, rules) == 0 &&
+    return job->bucket_settings[0] == '\0' && hot_rules_read(job->link, rules) == 0 &&
            hot_rules_any(rules);
 }
 
@@ -220,47 +209,37 @@ static bool is_off_site(const struct job *job)
 static int record_folder(const struct job *job)
 {
     struct task *task = job->link->task;
-    struct thinning_rules rules = {0};
+    const struct thinning_rules rules = repository_rules(&job->repository);
     json_t *facts =
         db_json(task, json_pack("{s:I, s:o, s:b}", "time_ms", (json_int_t)job->backup.time_ms,
                                 "uploads_omitted", json_of_uint(job->objects.omitted_count),
                                 "cold_omitted", omits_cold_history(job)));
     /* `parley cold sweep` must keep the objects that such backups need. */
-    if (job->options->objects[0] == '\0' && cold_nodes_setting(&job->survey, "bucket") != NULL)
+    if (job->bucket_settings[0] == '\0' && cold_nodes_setting(&job->survey, "bucket") != NULL)
         json_object_set_new(facts, BACKUP_NEEDS_COLD_MS,
                             json_integer(series_oldest_ms(&job->folder)));
     const char *problem = bucket_rules_problem(&job->folder);
     if (problem != NULL) fprintf(stderr, "parley: warning: %s\n", problem);
     if (problem != NULL) json_object_set_new(facts, "warning", json_string(problem));
     json_object_set_new(facts, "off_site", json_boolean(is_off_site(job)));
-    if (scheduled_is_folder(task, job->cli->words[0]))
-        (void)!scheduled_repository_rules(task, &job->repository, &rules);
-    int rv = erasure_forecast(&job->folder, &rules, job->options->monthly, facts);
-    int err = repository_record(&job->folder, &job->repository, job->options->monthly,
-                                json_incref(facts));
+    int rv = erasure_forecast(&job->folder, &rules, job->repository.id != 0, facts);
+    int err = repository_record(&job->folder, &job->repository, json_incref(facts));
     if (err != 0) folder_warn(job->folder.path, err, "`parley status` will not show this backup");
     return rv;
 }
 
-/* Rewrite the identity if someone has made backup.env keep more. Also do so with each full
- * backup, because a bucket's lifecycle rule may expire or archive old files. */
-static int refresh_identity(const struct job *job)
+/* The rules may have changed during the backup. A full backup also writes the identity again,
+ * because a bucket's lifecycle rule may expire or archive old files. */
+static int refresh_identity(struct job *job)
 {
-    struct task *task = job->link->task;
-    struct thinning_rules rules;
     struct repository latest;
-    const char *keep = job->repository.keep;
     if (job->repository.id == 0) return 0;
-    if (scheduled_is_folder(task, job->cli->words[0]) && backup_env_read(task).fault == NULL &&
-        scheduled_repository_rules(task, &job->repository, &rules) && thinning_has_rules(&rules))
-        keep = thinning_text(task, &rules);
-    if (job->objects.previous != 0 && strcmp(keep, job->repository.keep) == 0) return 0;
-    int rv = repository_load(&job->folder, &latest); /* It may have changed during the backup. */
-    if (rv != 0 || latest.id != job->repository.id ||
-        latest.generation != job->repository.generation)
-        return rv;
-    latest.keep = keep;
-    return repository_save(&job->folder, &latest);
+    int rv = repository_load(&job->folder, &latest);
+    if (rv != 0 || latest.id != job->repository.id) return rv;
+    job->repository.keep = latest.keep;
+    return job->objects.previous == 0 && latest.generation == job->repository.generation
+               ? repository_save(&job->folder, &latest)
+               : 0;
 }
 
 static int record_success(struct job *job)
@@ -299,11 +278,14 @@ static int backup_make(struct job *job)
         if (err != 0) rv = folder_fail(folder, path, err);
     }
     record_end(job->link, audit, rv);
+    int identity_rv = rv == 0 ? refresh_identity(job) : 0;
     if (rv == 0) rv = record_folder(job);
     if (rv == 0 && objects_rv == 0) rv = record_success(job);
-    if (rv == 0 && job->options->settings[0] != '\0')
-        rv = settings_save(folder, job->backup.number, job->options->settings);
-    if (rv == 0) rv = refresh_identity(job);
+    /* The settings include secrets, so they need a key. */
+    if (rv == 0 && folder->key.given && (job->cli->dir[0] != '\0' || machine_is_in(job->cli)))
+        rv = settings_save(folder, job->backup.number,
+                           job->cli->dir[0] != '\0' ? job->cli->dir : machine_path("", path));
+    if (rv == 0) rv = identity_rv;
     if (rv == 0 && objects_rv != 0)
         output_note("parley: backup %" PRIu64 " was saved, but without all its S3 objects\n",
                     job->backup.number);
@@ -329,16 +311,18 @@ static void backup_print(const struct job *job)
         "copied %.1f MB of new data from %u of %" PRIu64 " partition%s\n",
         backup->number, date_text(backup->time_ms, time), (double)job->rows.written_bytes / 1e6,
         job->rows.parts_count, PLURAL(backup->parts_count));
-    if (job->options->monthly) output_text("it is in %s\n", job->folder.path);
+    if (job->repository.id != 0) output_text("it is in %s\n", job->folder.path);
     if (objects->omitted_count > 0)
-        output_text("without --objects, it " BACKUP_OMITS, PLURAL(objects->omitted_count));
-    if (job->options->objects[0] != '\0')
+        output_text("without logd.ini and chatd.ini beside parley.ini, it " BACKUP_OMITS,
+                    PLURAL(objects->omitted_count));
+    if (job->bucket_settings[0] != '\0')
         output_text("it includes %" PRIu64 " S3 object%s; copied %" PRIu64 ", %s\n",
                     PLURAL(objects->count), objects->copied_count,
                     SIZE_TEXT(objects->copied_bytes));
     else if (omits_cold_history(job))
         output_text(
-            "cold history is not copied without --objects: a restore needs its bucket too\n");
+            "without logd.ini beside parley.ini, it leaves out cold history: a restore needs that "
+            "bucket too\n");
 }
 
 /* Poll all nodes. Fails if the listed ones belong to several clusters that are not superseded. */
@@ -365,119 +349,59 @@ static int nodes_check(const struct job *job)
     return 0;
 }
 
-static int warn_of_months(const struct backup_folder *folder)
+/* Enter the repository's subfolder for the backup. After a rollback, --full starts a new one. */
+static int enter_month(struct job *job)
 {
-    struct series series;
-    int rv = series_list_all(folder, &series);
-    if (rv == 0 && series.count > 0)
-        fprintf(stderr,
-                "parley: warning: %s has monthly subfolders, so add --monthly: other commands use "
-                "either those or the backups directly in it, whichever are newer\n",
-                folder->path);
-    free(series.names);
-    return rv;
-}
-
-static void add_scheduled_contents(struct task *task, struct backup_options *options)
-{
-    if (options->settings[0] == '\0') options->settings = scheduled_setting(task, "SETTINGS");
-    if (options->objects[0] == '\0') options->objects = scheduled_setting(task, "OBJECTS");
-}
-
-/* A restore from the parent would use a backup in a folder that is named like a month. */
-static int check_parent(const struct backup_folder *folder)
-{
-    struct backup_folder parent;
-    struct repository repository;
-    int rv = repository_load_parent(folder, &parent, &repository);
-    if (rv != 0 || parent.path[0] == '\0') return rv;
-    if (repository.generation > 0)
-        return cli_fail(EXIT_FAILED, "%s is part of the repository %s: name that instead",
-                        folder->path, parent.path);
-    return series_enter_current(&parent, false, false);
+    struct backup_folder *folder = &job->folder;
+    bool fresh =
+        job->options->full && conditions_reported(job->link, REPORT_ROLLBACK, folder->path);
+    int rv = fresh ? prompt_deletion(job->link,
+                                     "The cluster was rolled back. After this backup, a restore "
+                                     "lacks the later changes that %s has, including deletions and "
+                                     "bans.",
+                                     folder->path)
+                   : history_check_rollback(folder, job->repository.id);
+    return rv != 0 ? rv : series_enter_current(folder, fresh);
 }
 
 /* Check that the folder is this cluster's, and enter the subfolder for the backup. */
-static int enter_destination(struct job *job, struct backup_options *options)
+static int enter_destination(struct job *job)
 {
     struct backup_folder *folder = &job->folder;
-    int rv = folder_find(&options->folder, job->link, job->cli->words[0], folder);
+    struct folder_options options = job->options->folder;
+    bool scheduled = job->cli->words[0] == NULL;
+    options.writes = true;
+    int rv = folder_find(&options, job->link, job->cli->words[0], folder);
     if (rv == 0 && at_rest_is_on(&job->survey)) rv = at_rest_require_key(folder);
     remote_reuse_listing(folder->remote);
     if (rv == 0)
-        rv = (job->cli->words[0] == NULL ? scheduled_repository_open : repository_load)(
-            folder, &job->repository);
-    if (rv == 0 && !options->monthly && job->repository.generation == 0) rv = check_parent(folder);
-    if (rv != 0) return rv;
-    bool owned = job->repository.id != 0;
-    options->monthly |= owned;
-    if (owned && folder->key.given && scheduled_is_folder(job->link->task, job->cli->words[0]))
-        add_scheduled_contents(job->link->task, options);
-    rv = repository_check(
-        folder, &job->repository,
-        options->monthly && !options->new_folder ? REPOSITORY_A_BACKUP : REPOSITORY_ANYTHING);
-    if (rv == 0 && owned && !options->new_folder)
-        rv = history_check_rollback(folder, job->repository.id);
-    if (rv != 0) return rv;
-    return options->monthly ? series_enter_current(folder, options->new_folder, owned)
-                            : warn_of_months(folder);
+        rv = (scheduled ? scheduled_repository_open : repository_load)(folder, &job->repository);
+    if (rv == 0) rv = repository_check_destination(folder, &job->repository);
+    if (rv == 0 && scheduled && job->repository.id == 0)
+        rv = cli_fail(EXIT_FAILED, REPOSITORY_MISSING, folder->path);
+    return rv != 0 || job->repository.id == 0 ? rv : enter_month(job);
 }
 
-static int run_with(struct cli *cli, struct backup_options *options)
+static int run(struct cli *cli)
 {
-    struct job job = {.cli = cli, .options = options};
-    if (options->settings[0] != '\0' && options->folder.key[0] == '\0')
-        return cli_fail(EXIT_USAGE, "--settings requires --key, because they include secrets");
-    if (options->new_folder && !options->monthly)
-        return cli_fail(EXIT_USAGE, "--new-folder requires --monthly");
-    int rv = nodes_poll(cli, &job.survey);
+    struct job job = {.cli = cli, .options = cli->options};
+    int rv = cli->words[0] == NULL ? machine_require_own(cli, "backup needs FOLDER") : 0;
+    if (rv == 0) rv = nodes_poll(cli, &job.survey);
     if (rv != 0) return rv;
     rv = nodes_check(&job);
     cli->accepts_old_data = true;
     if (rv == 0) rv = cli_connect(cli);
     job.link = cli->link;
-    if (rv == 0) rv = enter_destination(&job, options);
-    if (rv == 0) rv = backup_make(&job);
-    /* An invalid line must be noticed, but should not cost a backup. */
-    if (rv == 0 && (rv = scheduled_validate(job.link->task, cli->words[0])) != 0)
-        output_note("parley: backup %" PRIu64
-                    " was saved, but none is deleted until you correct that line\n",
-                    job.backup.number);
-    if (conditions_report_job(cli, REPORT_BACKUP_FAILED, options->every_s, rv) == 0)
-        backup_print(&job);
+    if (rv == 0) {
+        job.bucket_settings = scheduled_bucket_settings(job.link->task, cli);
+        rv = enter_destination(&job);
+        if (rv == 0) rv = backup_make(&job);
+        if (scheduled_report(cli, SCHEDULED_BACKUP, rv) == 0) backup_print(&job);
+    }
     if (job.lock != NULL) env_file_close(job.folder.env, job.lock);
     folder_close(&job.folder);
     backup_free(&job.backup);
     survey_free(&job.survey);
-    return rv;
-}
-
-/* Without FOLDER, take the options from backup.env. */
-static int use_schedule(struct task *task, struct backup_options *options)
-{
-    const char *dir = scheduled_setting(task, "DIR");
-    if (dir[0] == '\0')
-        return cli_fail(EXIT_USAGE,
-                        "backup needs FOLDER, because no readable backup.env names one: see "
-                        "`parley backup init`");
-    scheduled_options(task, dir, &options->folder);
-    options->monthly = true;
-    options->quick |= scheduled_is_on(scheduled_setting(task, "QUICK"));
-    add_scheduled_contents(task, options);
-    return 0;
-}
-
-static int run(struct cli *cli)
-{
-    struct backup_options options = *(const struct backup_options *)cli->options;
-    struct scheduler scheduler = {0};
-    struct task *memory = task_create(&scheduler);
-    int rv = cli->words[0] == NULL ? use_schedule(memory, &options) : 0;
-    if (rv == 0 && cli->words[0] == NULL) rv = machine_require_own(cli, "backup needs FOLDER");
-    if (options.rate_mib == 0) options.rate_mib = scheduled_rate_mib(memory, cli->words[0]);
-    options.folder.writes = true;
-    if (rv == 0) rv = run_with(cli, &options);
-    task_destroy(memory);
     return rv;
 }
 
@@ -487,9 +411,10 @@ const struct command COMMAND_BACKUP = {
     .summary = "Back up the running cluster to a folder or an S3 bucket",
     .details =
         "The first backup in a folder is a full copy, and later ones add only what changed. FOLDER "
-        "may be s3://BUCKET/NAME. Without FOLDER, the command uses the repository that `parley "
-        "backup init` saved in /etc/parley/backup.env.",
-    .example = "parley backup /var/backups/parley --monthly --key /etc/parley/backup.key",
+        "may be s3://BUCKET/NAME, and defaults to this machine's repository. On a machine of the "
+        "cluster, a backup includes the objects in its S3 buckets, and with a key, the settings in "
+        "/etc/parley.",
+    .example = "parley backup /mnt/usb/parley --key /etc/parley/backup.key",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(backup_options, OPTIONS),
     .run = run,

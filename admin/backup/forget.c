@@ -1,4 +1,4 @@
-/* admin/backup/forget.c -- parley backup forget: delete the backups that no --keep-* rule selects.
+/* admin/backup/forget.c -- parley backup forget: delete the backups that no retention rule selects.
  *
  * If some of a folder's backups remain, the unwanted manifests are deleted first, and then the
  * files that no remaining manifest needs. If a whole subfolder is deleted, its manifests are
@@ -31,13 +31,14 @@
 enum { REPORT_MS = 3000 };
 
 struct forget_options {
-    struct thinning_rules rules;
+    const char *keep;
     bool dry_run;
     struct folder_options folder;
 };
 
 static const struct command_option OPTIONS[] = {
-    {OPTION_GROUP(forget_options, rules, THINNING_OPTIONS)},
+    {"keep", "RULES", THINNING_HELP " (default: the repository's rules)",
+     OPTION_NONEMPTY(forget_options, keep)},
     {"dry-run", NULL, "List the backups that would be deleted, and change nothing",
      OPTION_FLAG(forget_options, dry_run)},
     {OPTION_YES},
@@ -48,10 +49,10 @@ static const struct command_option OPTIONS[] = {
 struct forget_job {
     struct backup_folder folder;
     struct repository repository;
+    struct thinning_rules rules;
     struct series series;
     struct thinning_backup *backups; /* Oldest first. Owned. */
     size_t count;
-    bool is_scheduled;      /* backup.env names the folder. */
     bool skipped;           /* A subfolder has backups that cannot be read. */
     uint64_t objects_count; /* How many backup copies of S3 objects were deleted. */
 };
@@ -269,11 +270,8 @@ static int print_result(const struct forget_job *all, const struct forget_option
                                        "deleted", json_of_uint(dropped), "kept", json_of_uint(kept),
                                        "objects_deleted", json_of_uint(all->objects_count)));
     /* Rules that were passed for one run say nothing about the future. */
-    struct thinning_rules rules;
-    if (!all->is_scheduled ||
-        !scheduled_repository_rules(all->folder.link->task, &all->repository, &rules) ||
-        (!thinning_has_rules(&rules) && !repository_exists(&all->folder)))
-        rules = options->rules;
+    const struct thinning_rules rules =
+        all->repository.id != 0 ? repository_rules(&all->repository) : all->rules;
     bool predictable = all->count > 0 && !all->skipped;
     int rv =
         predictable ? erasure_forecast(&all->folder, &rules, all->series.count > 0, result) : 0;
@@ -302,7 +300,7 @@ static int forget(struct forget_job *all, const struct forget_options *options)
             return cli_fail(EXIT_FAILED, "%s: no complete backup found", all->folder.path);
         output_note("parley: warning: %s: no complete backup found\n", all->folder.path);
     }
-    thinning_choose(&options->rules, all->backups, all->count);
+    thinning_choose(&all->rules, all->backups, all->count);
     size_t dropped = count_dropped(all, options->dry_run), kept = all->count - dropped;
     if (dropped > 0) rv = check_newest(all);
     if (rv == 0 && dropped > 0 && !options->dry_run)
@@ -310,17 +308,6 @@ static int forget(struct forget_job *all, const struct forget_options *options)
                              PLURAL(dropped), kept);
     if (rv == 0 && !options->dry_run) rv = thin_all(all);
     return rv != 0 ? rv : print_result(all, options);
-}
-
-static int choose_rules(struct task *task, const char *name, struct thinning_rules *rules)
-{
-    int rv = scheduled_validate(task, name);
-    if (rv != 0 || thinning_has_rules(rules)) return rv;
-    if (scheduled_is_folder(task, name) && !scheduled_rules(task, rules))
-        return cli_fail(EXIT_FAILED, SCHEDULED_INVALID_RULES);
-    return thinning_has_rules(rules)
-               ? 0
-               : cli_fail(EXIT_USAGE, "pass at least one rule, such as --keep-daily 30");
 }
 
 /* Only a failure is recorded, because a repository may have no rules. A success does not end the
@@ -346,18 +333,17 @@ static int run(struct cli *cli)
 {
     struct forget_options options = *(const struct forget_options *)cli->options;
     struct forget_job all = {0};
-    bool has_own_rules = thinning_has_rules(&options.rules);
     options.folder.writes = true;
     /* On a machine of the cluster, the locks must also exclude the other machines. */
-    bool uses_cluster =
-        machine_has("backup.env") && machine_has("parley.ini") && cli->words[0] == NULL;
-    int rv = uses_cluster ? cli_start_client(cli) : cli_start_loop(cli);
-    if (rv == 0) rv = choose_rules(cli->link->task, cli->words[0], &options.rules);
+    bool uses_cluster = machine_has("parley.ini") && cli->words[0] == NULL;
+    int rv = thinning_parse_option(options.keep, &all.rules);
+    if (rv == 0) rv = uses_cluster ? cli_start_client(cli) : cli_start_loop(cli);
     if (rv == 0) rv = folder_find(&options.folder, cli->link, cli->words[0], &all.folder);
     if (rv == 0) rv = repository_load(&all.folder, &all.repository); /* This checks the key. */
-    all.is_scheduled = rv == 0 && scheduled_is_folder(cli->link->task, cli->words[0]);
-    if (all.is_scheduled && !has_own_rules)
-        CHECK(scheduled_repository_rules(cli->link->task, &all.repository, &options.rules));
+    if (rv == 0 && options.keep[0] == '\0') all.rules = repository_rules(&all.repository);
+    if (rv == 0 && !thinning_has_rules(&all.rules))
+        rv = cli_fail(EXIT_USAGE, "%s keeps all backups: pass rules, such as --keep daily=30",
+                      all.folder.path);
     if (rv == 0) rv = forget(&all, &options);
     if (uses_cluster && cli->link != NULL && !options.dry_run)
         report_result(cli->link->task, &all.folder, rv);
@@ -373,10 +359,9 @@ const struct command COMMAND_BACKUP_FORGET = {
     .summary = "Delete old backups, and the files that only they need",
     .details =
         "A backup stays if any rule keeps it, and the newest one always stays. The rules apply "
-        "across all monthly subfolders of FOLDER, and default to those of `parley backup init`. "
+        "across all monthly subfolders of FOLDER. "
         "Periods are in UTC. A rule with periods to spare also keeps the oldest backup.",
-    .example =
-        "parley backup forget /var/backups/parley --keep-hourly 48 --keep-daily 30 --dry-run",
+    .example = "parley backup forget /var/backups/parley --keep hourly=48,daily=30 --dry-run",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(forget_options, OPTIONS),
     .run = run,

@@ -8,18 +8,13 @@
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/machine.h"
-#include "admin/cluster/conditions.h"
+#include "admin/cli/survey.h"
 
 struct revocations_options {
     struct folder_options folder;
-    uint64_t every_s;
-    bool monthly;
 };
 
 static const struct command_option OPTIONS[] = {
-    {"monthly", NULL, "Use the subfolder that `parley backup --monthly` uses",
-     OPTION_FLAG(revocations_options, monthly)},
-    {OPTION_EVERY(revocations_options)},
     {OPTION_GROUP(revocations_options, folder, FOLDER_OPTIONS)},
     {0},
 };
@@ -51,20 +46,22 @@ static int warn_if_unprotected(const struct backup_folder *folder)
     return rv;
 }
 
-/* Check that the cluster may write to the folder, and enter the current month if it has those. */
-static int enter_folder(struct backup_folder *folder, bool *monthly)
+/* Check that the cluster may write to the folder. In a repository, enter the current month, unless
+ * the folder is one of its months already. */
+static int enter_folder(struct backup_folder *folder, bool scheduled, bool *entered)
 {
-    struct repository repository = {0};
+    struct repository repository;
     struct backup_folder parent;
-    int rv = *monthly ? 0 : repository_load_parent(folder, &parent, &repository);
-    if (rv == 0 && repository.generation > 0)
-        return repository_check(&parent, &repository, REPOSITORY_ANYTHING);
+    int rv = repository_load_parent(folder, &parent, &repository);
+    if (rv == 0 &&
+        (repository.generation > 0 || scheduled_is_folder(folder->link->task, parent.path)))
+        return repository_check(&parent, &repository);
     if (rv == 0) rv = repository_load(folder, &repository);
-    *monthly |= repository.id != 0;
-    if (rv == 0)
-        rv = repository_check(folder, &repository,
-                              *monthly ? REPOSITORY_A_MONTH : REPOSITORY_ANYTHING);
-    return rv != 0 || !*monthly ? rv : series_enter_current(folder, false, repository.id != 0);
+    if (rv == 0) rv = repository_check_destination(folder, &repository);
+    if (rv == 0 && scheduled && repository.id == 0)
+        rv = cli_fail(EXIT_FAILED, REPOSITORY_MISSING, folder->path);
+    *entered = repository.id != 0;
+    return rv != 0 || !*entered ? rv : series_enter_current(folder, false);
 }
 
 static int run(struct cli *cli)
@@ -74,21 +71,22 @@ static int run(struct cli *cli)
     struct backup_folder folder = {0};
     int64_t time_ms = 0;
     struct survey survey;
-    bool scheduled = cli->words[0] == NULL, monthly = options->monthly || scheduled;
+    bool scheduled = cli->words[0] == NULL, monthly = false;
     int rv = scheduled ? machine_require_own(cli, "this command needs FOLDER") : 0;
     if (rv == 0) rv = survey_one_cluster(cli, &survey);
     if (rv != 0) return rv;
     survey_free(&survey);
     cli->accepts_old_data = true;
     rv = cli_connect(cli);
+    if (rv != 0) return rv;
     struct folder_options target = options->folder;
     target.writes = true;
-    if (rv == 0) rv = folder_find(&target, cli->link, cli->words[0], &folder);
-    if (rv == 0) rv = enter_folder(&folder, &monthly);
+    rv = folder_find(&target, cli->link, cli->words[0], &folder);
+    if (rv == 0) rv = enter_folder(&folder, scheduled, &monthly);
     if (rv == 0) rv = revocations_update(&folder, REVOCATIONS_TRY, &time_ms);
     if (rv == 0 && monthly) rv = warn_if_unprotected(&folder);
     folder_close(&folder);
-    if (conditions_report_job(cli, REPORT_REVOCATIONS_FAILED, options->every_s, rv) != 0) return rv;
+    if (scheduled_report(cli, SCHEDULED_REVOCATIONS, rv) != 0) return rv;
     return output_result(json_pack("{s:I}", "revocations_ms", (json_int_t)time_ms),
                          "a restore will preserve deletions and revocations made before %s\n",
                          date_text(time_ms, time));
@@ -101,7 +99,7 @@ const struct command COMMAND_BACKUP_REVOCATIONS = {
     .details =
         "Each backup also records deletions and revoked access, but this command is much cheaper. "
         "`parley backup continuous` runs it within a minute of each change.",
-    .example = "parley backup revocations /var/backups/parley --monthly",
+    .example = "parley backup revocations",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(revocations_options, OPTIONS),
     .run = run,

@@ -1,6 +1,7 @@
 /* admin/backup/rollback.c -- see rollback.h. */
 #include "admin/backup/rollback.h"
 
+#include "admin/backup/series.h"
 #include "admin/cli/sync.h"
 #include "admin/cluster/conditions.h"
 #include "chatd/db/schema.h"
@@ -54,8 +55,9 @@ int rollback_fail(const struct backup_folder *folder)
     int rv = cli_fail(
         EXIT_UNHEALTHY,
         "the cluster was rolled back to an older copy of its data, so %s was left alone: it has "
-        "later changes. To get them back, restore from it. To continue without them, back up to a "
-        "new folder (with --monthly, add --new-folder once)",
-        folder->path);
+        "later changes. To get them back, restore from it. To continue without them, %s",
+        folder->path,
+        series_is_month(strrchr(folder->path, '/') + 1) ? "run `parley backup --full`"
+                                                        : "back up to a new folder");
     return conditions_report_failure(folder->link, REPORT_ROLLBACK, folder->path, rv);
 }

@@ -2,84 +2,102 @@
 #include "admin/backup/scheduled.h"
 
 #include <limits.h>
+#include <unistd.h>
 
 #include "admin/backup/remote.h"
 #include "admin/backup/repository/env_file.h"
 #include "admin/backup/repository/recovery_file.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/series.h"
+#include "admin/cli/machine.h"
 #include "admin/cluster/conditions.h"
+#include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 
-const char *scheduled_setting(struct task *task, const char *name)
+const struct count_names SCHEDULED_JOB_NAMES = {
+    (const char *const[]){"backup", "revocations", "verify", NULL}, JOB_EVERY_S_MAX};
+
+json_t *scheduled_read(struct task *task)
 {
-    const char *value = json_string_value(json_object_get(backup_env_read(task).values, name));
-    return value != NULL ? value : "";
+    char path[CLI_PATH_BYTES];
+    return machine_has(RECOVERY_FILE) ? recovery_file_read(task, machine_path(RECOVERY_FILE, path))
+                                      : backup_env_convert(task);
+}
+
+const char *scheduled_folder(struct task *task)
+{
+    return task_copy(task, json_member_slice(scheduled_read(task), "folder")).data;
+}
+
+int scheduled_require_folder(struct task *task, const char **folder)
+{
+    char path[CLI_PATH_BYTES];
+    *folder = scheduled_folder(task);
+    if ((*folder)[0] != '\0') return 0;
+    machine_path(RECOVERY_FILE, path);
+    if (machine_has(RECOVERY_FILE) && access(path, R_OK) == 0)
+        return cli_fail(EXIT_FAILED,
+                        "%s is damaged: run `parley backup init` with your copy of that file",
+                        path);
+    if (machine_has(RECOVERY_FILE))
+        return cli_fail(EXIT_USAGE, "cannot read %s: run this command as root, or pass FOLDER",
+                        path);
+    return cli_fail(EXIT_USAGE,
+                    "this machine has no repository: pass FOLDER, or run `parley backup init "
+                    "FOLDER`");
+}
+
+static uint64_t number_or(const json_t *number, uint64_t max, uint64_t fallback)
+{
+    json_int_t value = json_integer_value(number);
+    return value > 0 && (uint64_t)value <= max ? (uint64_t)value : fallback;
 }
 
 int64_t scheduled_every_ms(struct task *task, enum scheduled_job job)
 {
-    static const struct {
-        const char *name;
-        uint64_t default_s;
-    } JOBS[] = {[SCHEDULED_BACKUP] = {"EVERY", 3600},
-                [SCHEDULED_REVOCATIONS] = {"REVOCATIONS_EVERY", 60},
-                [SCHEDULED_VERIFY] = {"VERIFY_EVERY", 86400}};
-    const char *why;
-    uint64_t seconds = JOBS[job].default_s;
-    (void)!option_number(scheduled_setting(task, JOBS[job].name), 1, JOB_EVERY_S_MAX, &seconds,
-                         &why);
-    return 1000 * (int64_t)seconds;
+    static const uint64_t DEFAULT_SECONDS[SCHEDULED_JOBS] = {3600, 60, 86400};
+    const json_t *every = json_object_get(scheduled_read(task), "every");
+    return 1000 * (int64_t)number_or(json_object_get(every, SCHEDULED_JOB_NAMES.names[job]),
+                                     JOB_EVERY_S_MAX, DEFAULT_SECONDS[job]);
+}
+
+static const char *const REPORTS[SCHEDULED_JOBS] = {REPORT_BACKUP_FAILED, REPORT_REVOCATIONS_FAILED,
+                                                    REPORT_VERIFY_FAILED};
+
+int scheduled_report(struct cli *cli, enum scheduled_job job, int rv)
+{
+    uint64_t every_s = (uint64_t)scheduled_every_ms(cli->link->task, job) / 1000;
+    return conditions_report_job(cli, REPORTS[job], every_s, rv);
+}
+
+void scheduled_record_run(struct task *task, enum scheduled_job job)
+{
+    conditions_record_scheduled(task, REPORTS[job], (uint64_t)scheduled_every_ms(task, job) / 1000);
 }
 
 uint64_t scheduled_rate_mib(struct task *task, const char *name)
 {
-    const char *why;
-    uint64_t rate_mib = 32; /* This leaves disk and network capacity for users. */
-    if (scheduled_is_folder(task, name))
-        (void)!option_number(scheduled_setting(task, "RATE"), 1, BACKUP_RATE_MIB_MAX, &rate_mib,
-                             &why);
-    return rate_mib;
+    enum { DEFAULT_MIB = 32 }; /* This leaves disk and network capacity for users. */
+    const json_t *saved = scheduled_is_folder(task, name) ? scheduled_read(task) : NULL;
+    return number_or(json_object_get(saved, "rate"), BACKUP_RATE_MIB_MAX, DEFAULT_MIB);
 }
 
-bool scheduled_is_on(const char *value)
+const char *scheduled_bucket_settings(struct task *task, const struct cli *cli)
 {
-    static const char *const OFF[] = {"", "0", "n", "no", "off", "false"};
-    for (size_t i = 0; value != NULL && i < ARRAY_COUNT(OFF); i++)
-        if (slice_is_nocase((struct slice){value, strcspn(value, " \t#")}, OFF[i])) return false;
-    return value != NULL;
-}
-
-bool scheduled_rules(struct task *task, struct thinning_rules *out)
-{
-    const char *keep = scheduled_setting(task, "KEEP"), *months = scheduled_setting(task, "MONTHS");
-    if (keep[0] == '\0' && months[0] != '\0' && scheduled_setting(task, "DIR")[0] == '/')
-        keep = task_format(task, "--keep-months %s", months).data;
-    return thinning_parse(keep, out);
-}
-
-bool scheduled_repository_rules(struct task *task, const struct repository *repository,
-                                struct thinning_rules *out)
-{
-    struct thinning_rules stored;
-    if (!scheduled_rules(task, out)) return false;
-    if (thinning_parse(repository->keep, &stored) && thinning_has_rules(&stored))
-        (void)thinning_widen(out, &stored);
-    return true;
+    return machine_is_in(cli) && (machine_has("logd.ini") || machine_has("chatd.ini"))
+               ? machine_path("", task_alloc(task, CLI_PATH_BYTES))
+               : "";
 }
 
 int scheduled_repository_open(const struct backup_folder *folder, struct repository *out)
 {
-    struct task *task = folder->link->task;
-    struct thinning_rules rules;
     int rv = repository_load(folder, out);
     if (rv != 0 || out->id != 0) return rv;
     rv = repository_recall(folder, out);
     if (rv != 0 || out->id == 0) return rv;
     fprintf(stderr, "parley: warning: the repository %s was emptied or damaged; filling it again\n",
             folder->path);
-    out->cluster = client_cluster(task->client);
-    if (scheduled_rules(task, &rules)) out->keep = thinning_text(task, &rules);
+    out->cluster = client_cluster(folder->link->client);
     return repository_save(folder, out);
 }
 
@@ -98,42 +116,24 @@ static bool is_inside(const char *name, const char *folder)
 
 bool scheduled_is_folder(struct task *task, const char *name)
 {
-    const char *dir = scheduled_setting(task, "DIR");
+    const char *dir = scheduled_folder(task);
     return name == NULL || (is_inside(name, dir) && is_inside(dir, name));
-}
-
-int scheduled_validate(struct task *task, const char *name)
-{
-    const char *fault = backup_env_read(task).fault;
-    return fault != NULL && scheduled_is_folder(task, name) ? cli_fail(EXIT_FAILED, "%s", fault)
-                                                            : 0;
 }
 
 void scheduled_options(struct task *task, const char *name, struct folder_options *options)
 {
-    if (!is_inside(name, scheduled_setting(task, "DIR"))) return;
+    if (!is_inside(name, scheduled_folder(task))) return;
     /* Another server must not get the scheduled one's credentials. */
-    bool only_key =
-        options->s3_endpoint[0] != '\0' || !slice_starts_nocase(slice_str(name), REMOTE_SCHEME);
-    char *words = mem_string(slice_str(scheduled_setting(task, "OPTIONS"))), *rest;
-    task_defer(task, free, words);
-    for (char *flag = strtok_r(words, " \t", &rest); flag != NULL;
-         flag = strtok_r(NULL, " \t", &rest)) {
-        void *field;
-        if (!starts_with(flag, "--") ||
-            command_options_find(FOLDER_OPTIONS, options, flag, &field) == NULL)
-            continue;
-        const char **option = field, *equals = strchr(flag, '=');
-        const char *value = equals != NULL ? equals + 1 : strtok_r(NULL, " \t", &rest);
-        if (value != NULL && (*option)[0] == '\0' && (!only_key || option == &options->key))
-            *option = value;
-    }
+    if (options->s3_endpoint[0] == '\0' && slice_starts_nocase(slice_str(name), REMOTE_SCHEME))
+        recovery_file_own_options(task, scheduled_read(task), options);
+    else if (options->key[0] == '\0')
+        options->key = scheduled_key(task);
 }
 
 const char *scheduled_key(struct task *task)
 {
     struct folder_options options = {"", "", "", "", "", "", .writes = false};
-    scheduled_options(task, scheduled_setting(task, "DIR"), &options);
+    recovery_file_own_options(task, scheduled_read(task), &options);
     return options.key;
 }
 
@@ -172,27 +172,20 @@ int folder_find(const struct folder_options *given, struct cli_link *link, const
     *out = (struct backup_folder){.link = link, .env = link->env};
     struct folder_options *options = task_alloc(link->task, sizeof(*options));
     bool named = name != NULL;
-    struct backup_env env = backup_env_read(link->task);
-    /* systemd passes an invalid folder with its comment, or with the rest of the file. */
-    if (given->writes && env.invalid_dir && (!named || strpbrk(name, "#;\n") != NULL))
-        return cli_fail(EXIT_FAILED, "%s", env.fault);
-    if (!named) name = scheduled_setting(link->task, "DIR");
-    if (name[0] == '\0')
-        return cli_fail(
-            EXIT_USAGE,
-            named ? "the folder name is empty"
-                  : "this command needs FOLDER, because no readable backup.env names one");
     *options = *given;
-    int rv = named ? recovery_file_open(link->task, &name, options) : 0;
+    int rv = named ? recovery_file_open(link->task, &name, options)
+                   : scheduled_require_folder(link->task, &name);
+    if (rv != 0) return rv;
+    if (name[0] == '\0') return cli_fail(EXIT_USAGE, "the folder name is empty");
     bool has_key = options->key[0] != '\0';
     scheduled_options(link->task, name, options);
     if (options->key[0] == '\0' && !options->writes) options->key = scheduled_key(link->task);
-    if (rv == 0) rv = folder_locate(options, link, name, out);
+    rv = folder_locate(options, link, name, out);
     /* Unless it is this machine's repository, a named folder gets the scheduled key only for reads
      * that would fail without it. */
     if (rv == 0 && options->key[0] != '\0' &&
         (!named || has_key ||
-         (is_inside(name, scheduled_setting(link->task, "DIR")) && repository_exists(out)) ||
+         (is_inside(name, scheduled_folder(link->task)) && repository_exists(out)) ||
          (!options->writes && needs_key(out))))
         rv = folder_use_key(out, options->key);
     return rv;

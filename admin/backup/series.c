@@ -340,38 +340,23 @@ static void current_month(const struct backup_folder *folder, const struct serie
     month[MONTH_BYTES] = '\0';
 }
 
-enum subfolder_choice { PLACE_EXISTING, PLACE_NEW, PLACE_TAKEN };
-
-/* Decide where the next backup goes, and for PLACE_EXISTING, enter that subfolder. If it has
- * another key or shows a rollback, the backup later fails with an explanation.
- *
- * Restores use the last subfolder, so a cluster never writes to one that precedes another
- * cluster's. Outside a repository, only a restored cluster may follow another one, and only once.
- */
-static enum subfolder_choice choose_subfolder(struct backup_folder *folder,
-                                              const struct series *series, const char *month,
-                                              struct slice lineage, bool owned)
+/* Enter the existing subfolder that gets the next backup, or return false if it needs a new one. If
+ * the subfolder shows a rollback, the backup later fails with an explanation. Restores use the last
+ * subfolder, so a cluster never writes to one that precedes another cluster's. */
+static bool enter_existing(struct backup_folder *folder, const struct series *series,
+                           const char *month, struct slice lineage)
 {
-    bool restored = identity_is_restored(client_cluster(folder->link->client)), follows = false;
     for (size_t i = series->count; i-- > 0;) {
         if (series_is_set_aside(series->names[i])) continue;
         folder_enter(folder, series->names[i]);
         enum owner owner = owner_of(folder, lineage);
-        bool current = !follows && memcmp(series->names[i], month, MONTH_BYTES) == 0;
+        bool current = memcmp(series->names[i], month, MONTH_BYTES) == 0;
         /* A new subfolder would be a full copy without encryption. */
-        if (owner == OWNER_OTHER_KEY && !folder->key.given) return PLACE_EXISTING;
-        if (owner == OWNER_OTHER) {
-            if (owned) return PLACE_NEW;
-            if (!restored) return PLACE_TAKEN;
-            follows = true;
-        } else if (owner == OWNER_THIS || owner == OWNER_ROLLED_BACK) {
-            if (follows) return PLACE_TAKEN;
-            return current || owner == OWNER_ROLLED_BACK ? PLACE_EXISTING : PLACE_NEW;
-        } else if (current && (owner == OWNER_UNKNOWN || !(restored || owned))) {
-            return PLACE_EXISTING;
-        }
+        if (owner == OWNER_OTHER_KEY && !folder->key.given) return true;
+        if (owner == OWNER_OTHER || owner == OWNER_ROLLED_BACK) return owner == OWNER_ROLLED_BACK;
+        if (owner == OWNER_THIS || (owner == OWNER_UNKNOWN && current)) return current;
     }
-    return PLACE_NEW;
+    return false;
 }
 
 static void enter_new(struct backup_folder *folder, const struct series *series, const char *month)
@@ -383,7 +368,7 @@ static void enter_new(struct backup_folder *folder, const struct series *series,
     folder_enter(folder, position == 0 ? month : name);
 }
 
-int series_enter_current(struct backup_folder *folder, bool fresh, bool owned)
+int series_enter_current(struct backup_folder *folder, bool fresh)
 {
     char month[DATE_TEXT_BYTES];
     struct buf *lineage = task_buf(folder->link->task);
@@ -395,15 +380,8 @@ int series_enter_current(struct backup_folder *folder, bool fresh, bool owned)
     if (rv == 0) {
         series.count = count_not_future(folder, &series);
         current_month(folder, &series, month);
-        enum subfolder_choice place =
-            fresh ? PLACE_NEW : choose_subfolder(folder, &series, month, buf_bytes(lineage), owned);
-        if (place == PLACE_NEW) enter_new(folder, &series, month);
-        if (place == PLACE_TAKEN)
-            rv = cli_fail(EXIT_FAILED,
-                          "%.*s contains backups of another cluster, which wrote to it last: use a "
-                          "different folder, or take this one over by running `parley backup` once "
-                          "with --monthly --new-folder",
-                          (int)folder->root_len, folder->path);
+        if (fresh || !enter_existing(folder, &series, month, buf_bytes(lineage)))
+            enter_new(folder, &series, month);
     }
     free(series.names);
     return rv;

@@ -1,5 +1,5 @@
 /* admin/backup/series.h -- a series is a backup folder with one subfolder for each month, as
- * created by `parley backup --monthly`.
+ * in a repository.
  *
  * Subfolders have names such as 2026-12. After a restore or a rollback, a month gets additional
  * subfolders: 2026-12.2 and so on. Subfolders are ordered by name rather than by the timestamps of
@@ -52,10 +52,8 @@ MUST_CHECK int series_find(const struct folder_options *options, struct cli_link
  * monthly subfolder, in any month. Returns 0 if there is none. */
 int64_t series_oldest_ms(const struct backup_folder *folder);
 
-/* Enter the subfolder for the cluster's next backup. If `fresh` is set, start a new subfolder.
- * Otherwise fail if another cluster has taken the folder, unless `owned` says that it is this
- * cluster's repository. */
-MUST_CHECK int series_enter_current(struct backup_folder *folder, bool fresh, bool owned);
+/* Enter the repository's subfolder for the next backup. If `fresh` is set, start a new one. */
+MUST_CHECK int series_enter_current(struct backup_folder *folder, bool fresh);
 
 struct revocations;
 /* Update `revocations` from later monthly subfolders. The caller must have loaded `revocations`

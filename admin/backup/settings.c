@@ -26,7 +26,7 @@ static int load_fail(const struct backup_folder *folder, const char *path, int e
     return cli_fail(
         EXIT_FAILED,
         "%s: %s; `parley restore` does not need this file. Save the settings again with `parley "
-        "backup --settings`, or extract older ones with `parley backup settings --until`",
+        "backup`, or extract older ones with `parley backup settings --until`",
         path, err_text(err));
 }
 
@@ -130,7 +130,7 @@ static int extract(struct backup_folder *folder, uint64_t last, const char *dir)
     if (rv != 0) return rv;
     json_t *result = json_pack("{s:b, s:i, s:i}", "found", number != 0, "written", counts.written,
                                "existing", counts.existing);
-    if (number == 0) return output_result(result, "this backup was made without --settings\n");
+    if (number == 0) return output_result(result, "this backup has no settings\n");
     return output_result(result, "wrote %" PRIu64 " file%s to %s, and kept %u that existed\n",
                          PLURAL(counts.written), dir, counts.existing);
 }

@@ -1,71 +1,65 @@
 /* admin/backup/thinning.c -- see thinning.h. All periods are in UTC. */
 #include "admin/backup/thinning.h"
 
-#include <stdlib.h>
 #include <sys/param.h>
 #include <time.h>
 
+#include "admin/backup/counts.h"
+
+#define STORED_PREFIX "--keep-"
+
 enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS, PERIODS_MAX = 1000000 };
 
-#define KEEP(field, units) OPTION_NUMBER(thinning_rules, field, 1, PERIODS_MAX, units, 0)
-const struct command_option THINNING_OPTIONS[] = {
-    {"keep-last", "N", "Keep the last N backups", KEEP(last, "backups")},
-    {"keep-hourly", "N", "Keep the newest backup of each of the last N hours that have one",
-     KEEP(hourly, "hours")},
-    {"keep-daily", "N", "Do the same for days, which begin at 00:00 UTC", KEEP(daily, "days")},
-    {"keep-weekly", "N", "Do the same for weeks, which begin on Monday", KEEP(weekly, "weeks")},
-    {"keep-monthly", "N", "Do the same for months", KEEP(monthly, "months")},
-    {"keep-months", "N", "Keep all backups in the subfolders of the last N months that have any",
-     KEEP(whole_months, "months")},
-    {0},
-};
+static const struct count_names RULE_NAMES = {
+    (const char *const[]){"last", "hourly", "daily", "weekly", "monthly", "months", NULL},
+    PERIODS_MAX};
 
 bool thinning_has_rules(const struct thinning_rules *rules)
 {
     return memcmp(rules, &(struct thinning_rules){0}, sizeof(*rules)) != 0;
 }
 
-bool thinning_widen(struct thinning_rules *rules, const struct thinning_rules *other)
+void thinning_widen(struct thinning_rules *rules, const struct thinning_rules *other)
 {
-    const struct thinning_rules old = *rules;
-    *rules = (struct thinning_rules){
-        MAX(old.last, other->last),       MAX(old.hourly, other->hourly),
-        MAX(old.daily, other->daily),     MAX(old.weekly, other->weekly),
-        MAX(old.monthly, other->monthly), MAX(old.whole_months, other->whole_months)};
-    if (!thinning_has_rules(&old) || !thinning_has_rules(other))
-        *rules = (struct thinning_rules){0};
-    return memcmp(rules, &old, sizeof(old)) != 0;
+    bool keeps_all = !thinning_has_rules(rules) || !thinning_has_rules(other);
+    for (size_t i = 0; i < THINNING_RULES; i++)
+        rules->of[i] = keeps_all ? 0 : MAX(rules->of[i], other->of[i]);
 }
 
 bool thinning_parse(const char *text, struct thinning_rules *out)
 {
-    char why[OPTIONS_WHY_BYTES], *words = mem_string(slice_str(text)), *rest;
     struct thinning_rules rules = {0};
-    bool valid = true;
-    for (char *flag = strtok_r(words, " \t=", &rest); valid && flag != NULL;
-         flag = strtok_r(NULL, " \t=", &rest)) {
-        void *field;
-        const char *value = strtok_r(NULL, " \t", &rest);
-        const struct command_option *option =
-            strncmp(flag, "--", 2) == 0
-                ? command_options_find(THINNING_OPTIONS, &rules, flag, &field)
-                : NULL;
-        valid = option != NULL && value != NULL &&
-                command_option_set(option, flag, field, value, why) == 0;
-    }
-    free(words);
+    bool valid =
+        strcmp(text, "all") == 0 || counts_parse(&RULE_NAMES, STORED_PREFIX, text, rules.of);
     if (valid) *out = rules;
     return valid;
 }
 
+int thinning_parse_option(const char *text, struct thinning_rules *out)
+{
+    /* A bare number could mean days as well as backups. */
+    bool is_bare = text[0] != '\0' && text[strspn(text, "0123456789 ,=")] == '\0';
+    return !is_bare && thinning_parse(text, out)
+               ? 0
+               : cli_fail(EXIT_USAGE,
+                          "--keep %s: expected 'all', or a list such as " THINNING_DEFAULT
+                          " with the rules last, hourly, daily, weekly, monthly and months",
+                          text);
+}
+
 const char *thinning_text(struct task *task, const struct thinning_rules *rules)
 {
+    return counts_text(task, &RULE_NAMES, rules->of);
+}
+
+const char *thinning_stored_text(struct task *task, const struct thinning_rules *rules)
+{
     const char *text = "";
-    for (const struct command_option *option = THINNING_OPTIONS; option->name != NULL; option++) {
-        uint64_t count;
-        memcpy(&count, (const char *)rules + option->offset, sizeof(count));
-        if (count > 0) text = task_format(task, "%s --%s %" PRIu64, text, option->name, count).data;
-    }
+    for (size_t i = 0; i < THINNING_RULES; i++)
+        if (rules->of[i] > 0)
+            text = task_format(task, "%s " STORED_PREFIX "%s %" PRIu64, text, RULE_NAMES.names[i],
+                               rules->of[i])
+                       .data;
     return text + (text[0] == ' ');
 }
 
@@ -100,14 +94,14 @@ int64_t thinning_month_start_ms(int64_t time_ms, uint64_t months)
 
 int64_t thinning_expiry_ms(const struct thinning_rules *rules, int64_t time_ms, int64_t every_ms)
 {
-    uint64_t months = MAX(rules->monthly, rules->whole_months);
+    uint64_t months = MAX(rules->of[KEEP_MONTHLY], rules->of[KEEP_MONTHS]);
     const struct {
         uint64_t count;
         int64_t period_ms;
-    } spans[] = {{rules->last, 0},
-                 {rules->hourly, HOUR_MS},
-                 {rules->daily, DAY_MS},
-                 {rules->weekly, INT64_C(7) * DAY_MS},
+    } spans[] = {{rules->of[KEEP_LAST], 0},
+                 {rules->of[KEEP_HOURLY], HOUR_MS},
+                 {rules->of[KEEP_DAILY], DAY_MS},
+                 {rules->of[KEEP_WEEKLY], INT64_C(7) * DAY_MS},
                  {months, 0}};
     int64_t end_ms = thinning_month_start_ms(time_ms, 1),
             expiry_ms = thinning_month_start_ms(time_ms, months);
@@ -170,11 +164,11 @@ void thinning_choose(const struct thinning_rules *rules, struct thinning_backup 
                      size_t count)
 {
     if (count > 0) backups[count - 1].kept = true;
-    keep_periods(backups, count, rules->last, NULL);
-    keep_periods(backups, count, rules->hourly, hour_of);
-    keep_periods(backups, count, rules->daily, day_of);
-    keep_periods(backups, count, rules->weekly, week_of);
-    keep_periods(backups, count, rules->monthly, month_of);
-    keep_whole_months(backups, count, rules->whole_months);
+    keep_periods(backups, count, rules->of[KEEP_LAST], NULL);
+    keep_periods(backups, count, rules->of[KEEP_HOURLY], hour_of);
+    keep_periods(backups, count, rules->of[KEEP_DAILY], day_of);
+    keep_periods(backups, count, rules->of[KEEP_WEEKLY], week_of);
+    keep_periods(backups, count, rules->of[KEEP_MONTHLY], month_of);
+    keep_whole_months(backups, count, rules->of[KEEP_MONTHS]);
     keep_ends_of_histories(backups, count);
 }

@@ -10,22 +10,36 @@
 
 #include "admin/backup/series.h"
 
-/* How many periods each rule keeps. A rule of 0 keeps nothing. */
-struct thinning_rules {
-    uint64_t last, hourly, daily, weekly, monthly;
-    uint64_t whole_months; /* Keeps all backups in the folders of the last N months. */
+enum thinning_rule {
+    KEEP_LAST,
+    KEEP_HOURLY,
+    KEEP_DAILY,
+    KEEP_WEEKLY,
+    KEEP_MONTHLY,
+    KEEP_MONTHS, /* Keeps all backups in the folders of the last N months. */
+    THINNING_RULES
 };
 
-extern const struct command_option THINNING_OPTIONS[]; /* The --keep-* options. */
+/* How many periods each rule keeps. A rule of 0 keeps nothing, but without any, all is kept. */
+struct thinning_rules {
+    uint64_t of[THINNING_RULES];
+};
+
+#define THINNING_DEFAULT "hourly=48,daily=30"
+#define THINNING_HELP                                                                          \
+    "Keep the newest backup of each of the last N periods that have one: a list of hourly=N, " \
+    "daily=N, weekly=N and monthly=N; also last=N backups, every backup of months=N, or all"
 
 bool thinning_has_rules(const struct thinning_rules *rules); /* Whether any rule is set. */
-/* Convert between rules and text such as "--keep-daily 30". Parsing returns false for other text.
- */
+/* Parse either kind of text. Returns false for other text. */
 MUST_CHECK bool thinning_parse(const char *text, struct thinning_rules *out);
+/* Parse the value of --keep. Returns 0, or an exit code after printing an error. */
+MUST_CHECK int thinning_parse_option(const char *text, struct thinning_rules *out);
+/* Return text such as "daily=30", or as a repository stores it, "--keep-daily 30". */
 const char *thinning_text(struct task *task, const struct thinning_rules *rules);
-/* Widen `rules` to keep all that `other` keeps, and return whether they changed. Without any rule,
- * nothing is deleted. */
-bool thinning_widen(struct thinning_rules *rules, const struct thinning_rules *other);
+const char *thinning_stored_text(struct task *task, const struct thinning_rules *rules);
+/* Widen `rules` to keep all that `other` keeps. */
+void thinning_widen(struct thinning_rules *rules, const struct thinning_rules *other);
 /* Return the start of the month that is `months` after that of `time_ms`. */
 int64_t thinning_month_start_ms(int64_t time_ms, uint64_t months);
 /* Return when the rules stop keeping any backup of the month of `time_ms`, provided that a backup

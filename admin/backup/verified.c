@@ -9,11 +9,7 @@ int verified_record(struct cli_link *link, const struct backup *backup)
 {
     struct item_view old;
     uint8_t time[8];
-    if (backup->cluster != client_cluster(link->client))
-        return cli_fail(EXIT_FAILED,
-                        "the backup is intact, but it belongs to another cluster, %016" PRIx64
-                        ": the check was not recorded",
-                        backup->cluster);
+    CHECK(backup->cluster == client_cluster(link->client));
     int err = db_get(link->task, slice_str(CLUSTER_STREAM), slice_str(CLUSTER_BACKUP), &old);
     int64_t old_ms = old.value.len == sizeof(time) ? (int64_t)get_u64(old.value.data) : 0;
     /* Keep a newer recorded time, unless it is in the future. Such a time came from a wrong clock,

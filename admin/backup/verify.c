@@ -1,5 +1,5 @@
-/* admin/backup/verify.c -- parley backup verify: read everything that a restore would read. It
- * contacts the cluster only with --record. */
+/* admin/backup/verify.c -- parley backup verify: read everything that a restore would read. For
+ * this machine's repository, it also records the result in the cluster. */
 #include "admin/backup/verify.h"
 
 #include <stdlib.h>
@@ -8,13 +8,16 @@
 #include "admin/backup/chain.h"
 #include "admin/backup/chain_pieces.h"
 #include "admin/backup/continuous/tail.h"
+#include "admin/backup/objects/buckets.h"
 #include "admin/backup/objects/omitted.h"
 #include "admin/backup/objects/pool.h"
 #include "admin/backup/revocations.h"
+#include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/backup/settings.h"
 #include "admin/backup/verified.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/machine.h"
 #include "admin/cli/size_text.h"
 #include "admin/cluster/backup_report.h"
 #include "admin/cluster/conditions.h"
@@ -22,32 +25,26 @@
 
 struct verify_options {
     struct folder_options folder;
-    uint64_t every_s;
     int64_t until_ms;
-    bool record;
     bool rows_only, salvage; /* These are set by backup_verify, and have no command-line flags. */
-    struct cold_options cold;
 };
 
 static const struct command_option OPTIONS[] = {
     {"until", "DATE",
      "Use the latest backup started at or before DATE, such as '2026-12-24 18:30' (UTC)",
      OPTION_PAST_DATE(verify_options, until_ms)},
-    {"record", NULL,
-     "Record the result in the cluster, for `parley status` and the alerts; after damage, the next "
-     "backup repairs it",
-     OPTION_FLAG(verify_options, record)},
-    {OPTION_EVERY(verify_options)},
     {OPTION_GROUP(verify_options, folder, FOLDER_OPTIONS)},
-    {OPTION_GROUP(verify_options, cold, COLD_OPTIONS)},
     {0},
 };
 
+enum { RECORD_MS = 3000 };
+
 /* The cold history that a backup refers to. */
 struct cold {
-    /* Set if --cold-bucket was given. Otherwise cold records are counted, but not verified. */
+    /* Otherwise the records are only counted, because the backup has copies of them, or this
+     * machine has no settings for the bucket. */
     bool checked;
-    struct objects objects;
+    struct buckets buckets;
     struct cold_check check;
     struct chain_pieces pieces;
 };
@@ -66,13 +63,26 @@ static int cold_finish(struct cold *cold, const struct backup *backup, int rv)
     if (rv != 0) return rv;
     if (err != 0)
         return cli_fail(EXIT_FAILED, "cannot check cold history: %s",
-                        objects_why(&cold->objects, err));
+                        objects_why(&cold->buckets.of[OBJECT_COLD], err));
     if (cold->check.lost_records == 0) return 0;
     fflush(stdout);
     return cli_fail(EXIT_FAILED,
                     "the files of backup %" PRIu64 " are intact, but the bucket has lost %" PRIu64
                     " cold record%s that it needs",
                     backup->number, PLURAL(cold->check.lost_records));
+}
+
+static int cold_open(struct cold *cold, const struct backup_folder *folder, uint64_t number)
+{
+    uint64_t with_copies;
+    int err =
+        folder_newest_file(folder, folder->path, INVENTORY_MARKER_SUFFIX, number, &with_copies);
+    if (err != 0) return folder_fail(folder, folder->path, err);
+    if (with_copies == number || !machine_has("logd.ini")) return 0;
+    int rv = buckets_open(&cold->buckets, folder->link,
+                          machine_path("", task_alloc(folder->link->task, CLI_PATH_BYTES)));
+    cold->checked = cold->buckets.has[OBJECT_COLD];
+    return rv;
 }
 
 /* Read every byte that a restore would read, and report each damaged file. */
@@ -99,10 +109,8 @@ static int files_verify(struct chain_reader *reader, struct chain_pieces *pieces
         return cli_fail(
             rv,
             "backup %" PRIu64
-            " in %s cannot be restored completely. If the cluster is still running, run "
-            "`parley backup` without --quick to copy the damaged data again. Otherwise, restore an "
-            "older "
-            "backup with --until, or add --salvage",
+            " in %s cannot be restored completely. If the cluster is still running, back up again, "
+            "which repairs that. Otherwise, restore an older backup with --until, or add --salvage",
             reader->backup->number, folder->path);
     return rv;
 }
@@ -141,8 +149,8 @@ static int copies_verify(const struct backup_folder *folder, uint64_t number, st
     if (!*damaged || output_is_json()) return rv;
     return cli_fail(rv,
                     "backup %" PRIu64
-                    " in %s cannot restore all its S3 objects. To copy them again, run `parley "
-                    "backup` with --objects and without --quick. If the bucket has lost them too, "
+                    " in %s cannot restore all its S3 objects. To copy them again, make another "
+                    "backup. If the bucket has lost them too, "
                     "that backup fails and names them: restore them from the bucket's earlier "
                     "versions, or delete the messages that need them",
                     number, folder->path);
@@ -164,14 +172,13 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     *damaged = tail.damaged;
     if (rv != 0) return rv;
     cold->pieces = (struct chain_pieces){.each = piece_found, .arg = cold};
-    cold_check_init(&cold->check, &cold->objects);
+    cold_check_init(&cold->check, &cold->buckets.of[OBJECT_COLD]);
     rv = cold_finish(cold, backup,
                      files_verify(&reader, &cold->pieces, &files_count, &bytes, damaged));
     chain_pieces_reset(&cold->pieces);
     if (rv == 0 && !options->rows_only) rv = settings_verify(folder, backup->number);
     if (rv == 0 && !options->rows_only)
         rv = copies_verify(folder, backup->number, &copies, damaged);
-    if (rv == 0 && options->record) rv = verified_record(folder->link, backup);
     if (rv != 0) return rv;
     uint64_t omitted = omitted_count(folder, backup->number);
     output_result(json_pack("{s:I, s:o, s:I, s:i, s:i, s:I, s:I, s:o, s:b, s:o, s:o, s:I}",
@@ -197,21 +204,39 @@ static int verify(const struct backup_folder *folder, const struct backup *backu
     if (cold->check.records > 0 && (cold->checked || !copies.included))
         output_text("it needs %" PRIu64 " cold record%s from the bucket: %s\n",
                     PLURAL(cold->check.records),
-                    cold->checked ? "all are intact"
-                                  : "check them with `parley backup verify --cold-bucket`");
+                    cold->checked ? "all are intact" : "to check them, run this command on a node");
     return EXIT_FINE;
 }
 
 /* Record the result in the cluster. Call this only for the newest backup, because a damage report
  * makes the next backup reread and repair the existing files. */
-static int record_result(struct cli *cli, const struct verify_options *options,
-                         const struct backup_folder *folder, bool damaged, int rv)
+static int record_result(struct cli *cli, const struct backup_folder *folder,
+                         const struct backup *backup, bool damaged, int rv)
 {
+    cli->link->task->deadline_ms = RECORD_MS;
     if (damaged)
         return conditions_report_failure(cli->link, REPORT_BACKUP_DAMAGED, folder->path, rv);
+    /* The backup is intact even if the cluster cannot record that. */
+    if (rv == 0 && backup->cluster == client_cluster(cli->link->client))
+        (void)!verified_record(cli->link, backup);
     if (rv == 0 && damage_is_reported(folder, folder->path))
         conditions_clear(cli->link, REPORT_BACKUP_DAMAGED);
-    return conditions_report_job(cli, REPORT_VERIFY_FAILED, options->every_s, rv);
+    return scheduled_report(cli, SCHEDULED_VERIFY, rv);
+}
+
+/* A verification must also work while the cluster is down. */
+static bool connect_if_up(struct cli *cli)
+{
+    struct survey survey;
+    if (!machine_has("parley.ini") || cli_find_nodes(cli) != 0 || !machine_is_in(cli) ||
+        survey_ask(cli, &survey) != 0)
+        return false;
+    bool is_up = survey_cluster(&survey) != 0;
+    survey_free(&survey);
+    cli->accepts_old_data = true;
+    if (is_up && cli_connect(cli) == 0) return true;
+    cli_disconnect(cli);
+    return false;
 }
 
 static int verify_folder(struct cli *cli, const struct verify_options *options, const char *name,
@@ -219,13 +244,11 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
 {
     struct backup_folder folder = {0};
     struct revocations revocations = {0};
+    struct cold cold = {0};
     bool damaged = false;
-    if (options->every_s > 0 && !options->record)
-        return cli_fail(EXIT_USAGE, "--every requires --record");
-    cli->accepts_old_data = true;
-    int rv = options->record ? cli_connect(cli) : cli_start_loop(cli);
-    struct cold cold = {.checked = options->cold.url[0] != '\0'};
-    if (rv == 0 && cold.checked) rv = objects_open(&cold.objects, cli->link, &options->cold, NULL);
+    bool records =
+        name == NULL && options->until_ms == 0 && !options->rows_only && connect_if_up(cli);
+    int rv = records ? 0 : cli_start_loop(cli);
     if (rv == 0) rv = series_find(&options->folder, cli->link, name, options->until_ms, &folder);
     if (rv == 0) rv = folder_backup(&folder, options->until_ms, options->salvage, backup);
     if (rv == 0 && backup->number == 0)
@@ -235,11 +258,11 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
             folder.path);
     if (rv == 0) rv = revocations_load(&folder, backup, &revocations);
     if (rv == 0 && was_encrypted != NULL) rv = at_rest_read(&folder, was_encrypted);
+    if (rv == 0 && !options->rows_only) rv = cold_open(&cold, &folder, backup->number);
     if (rv == 0 && !options->salvage)
         rv = verify(&folder, backup, revocations.time_ms, options, &cold, &damaged);
-    if (options->record && options->until_ms == 0)
-        rv = record_result(cli, options, &folder, damaged, rv);
-    objects_close(&cold.objects);
+    if (records) rv = record_result(cli, &folder, backup, damaged, rv);
+    buckets_close(&cold.buckets);
     revocations_free(&revocations);
     folder_close(&folder);
     return rv;
@@ -248,11 +271,8 @@ static int verify_folder(struct cli *cli, const struct verify_options *options, 
 int backup_verify(struct cli *cli, const struct folder_options *options, const char *name,
                   int64_t until_ms, bool salvage, struct backup *out, bool *was_encrypted)
 {
-    const struct verify_options all = {.folder = *options,
-                                       .until_ms = until_ms,
-                                       .rows_only = true,
-                                       .salvage = salvage,
-                                       .cold.url = ""};
+    const struct verify_options all = {
+        .folder = *options, .until_ms = until_ms, .rows_only = true, .salvage = salvage};
     int rv = verify_folder(cli, &all, name, out, was_encrypted);
     cli_disconnect(cli);
     return rv;
@@ -271,10 +291,10 @@ const struct command COMMAND_BACKUP_VERIFY = {
     .arguments = "[FOLDER]",
     .summary = "Check that the latest backup can be restored",
     .details =
-        "The command reads every byte that a restore would read, and lists each damaged file. It "
-        "contacts the cluster only with --record, and the cold history bucket only with "
-        "--cold-bucket.",
-    .example = "parley backup verify /var/backups/parley --key /etc/parley/backup.key",
+        "The command reads every byte that a restore would read, and lists each damaged file. "
+        "Without FOLDER, it checks this machine's repository, and records the result for `parley "
+        "status` if the cluster is running.",
+    .example = "parley backup verify recovery.json",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(verify_options, OPTIONS),
     .run = run,

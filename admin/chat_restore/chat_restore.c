@@ -40,7 +40,6 @@ static const struct command_option OPTIONS[] = {
      "Continue even if backup files, attachments, cold history or records of deletions are missing",
      OPTION_FLAG(chat_restore_options, salvage)},
     {OPTION_GROUP(chat_restore_options, folder, FOLDER_OPTIONS)},
-    {OPTION_GROUP(chat_restore_options, cold, COLD_OPTIONS)},
     {0},
 };
 

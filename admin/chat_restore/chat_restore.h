@@ -23,7 +23,6 @@ enum { COPY_TITLE_BYTES_MAX = 256 }; /* The same limit as in chat.new. */
 
 struct chat_restore_options {
     struct folder_options folder;
-    struct cold_options cold;
     const char *title;
     int64_t until_ms;
     bool dry_run, salvage;
@@ -39,7 +38,7 @@ struct chat_restore {
     struct backup_folder folder;
     struct backup backup;  /* Its chains can end with staged segments. */
     int64_t time_ms;       /* The time of the last of those, or else of the backup. */
-    struct pool pool;      /* The backup's copies of S3 objects, if it was made with --objects. */
+    struct pool pool;      /* The backup's copies of S3 objects, if it has any. */
     struct objects bucket; /* The cold history bucket, which is opened on first use. */
     bool bucket_open;
 

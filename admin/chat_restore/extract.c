@@ -153,7 +153,8 @@ static int open_bucket(struct chat_restore *restore)
     output_note("parley: reading the chat's cold history\n");
     int rv = survey_ask(restore->cli, &survey);
     if (rv != 0) return rv;
-    rv = objects_open(&restore->bucket, restore->cli->link, &restore->options->cold, &survey);
+    rv = objects_open(&restore->bucket, restore->cli->link,
+                      &(struct cold_options){"", "", "", "", ""}, &survey);
     restore->bucket_open = rv == 0;
     survey_free(&survey);
     return rv;

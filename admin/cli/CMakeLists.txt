@@ -13,6 +13,7 @@ target_sources(parley PRIVATE
   link.c
   output.c
   prompt.c
+  removed_flags.c
   replace_file.c
   output_table.c
   survey_ask.c

@@ -16,7 +16,7 @@ static int set_confirmed(void *options, const char *value, const char **why)
 }
 
 const struct command_option PROMPT_OPTIONS[] = {
-    {"yes", NULL, "Delete without asking; required without a terminal, and with --json",
+    {"yes", NULL, "Do not ask for a confirmation; required without a terminal, and with --json",
      .set = set_confirmed},
     {0},
 };

@@ -89,6 +89,7 @@ json_t *backup_report_read(struct task *task)
         if (json_object_get(shown, "off_site") == NULL)
             json_object_set_new(shown, "off_site",
                                 json_boolean(json_member_slice(record, "host").len == 0));
+        json_object_del(shown, "keep");
         json_object_del(shown, "mount");
         json_object_del(shown, "cluster");
         json_object_del(shown, "machine");

@@ -157,7 +157,6 @@ int conditions_report_job(struct cli *cli, const char *kind, uint64_t every_s, i
         return rv;
     if (rv == 0 && !fails_elsewhere(cli->link->task, kind, every_s))
         conditions_clear(cli->link, kind);
-    if (every_s > 0) conditions_record_scheduled(cli->link->task, kind, every_s);
     /* Store no failure if stderr is a terminal, because the operator has already seen it. */
     return rv == 0 || isatty(fileno(stderr)) ? rv
                                              : conditions_report_failure(cli->link, kind, "", rv);

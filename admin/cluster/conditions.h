@@ -30,18 +30,11 @@ MUST_CHECK int conditions_record_run(struct task *task, const char *name,
 
 /* Record in the cluster the result of a job that may run unattended. `rv` is the job's exit code.
  * If it is 0, the job's failure report is cleared, and otherwise the last error message is stored.
- * Failures at a terminal are not stored, because the operator has already seen them. Unless
- * `every_s` is 0, the cluster expects further runs at that interval. Returns `rv`. */
+ * Failures at a terminal are not stored, because the operator has already seen them. The job
+ * runs every `every_s`. Returns `rv`. */
 int conditions_report_job(struct cli *cli, const char *kind, uint64_t every_s, int rv);
-/* Only record that such a job is on schedule. */
+/* Record that such a job is on schedule. */
 void conditions_record_scheduled(struct task *task, const char *kind, uint64_t every_s);
-/* The option that sets the field `every_s` of `struct tag`. */
-#define OPTION_EVERY(tag)                                                                         \
-    "every", "SECONDS",                                                                           \
-        "Declare that a scheduler runs this command this often, so that three missed runs raise " \
-        "a "                                                                                      \
-        "warning",                                                                                \
-        OPTION_NUMBER(tag, every_s, 1, JOB_EVERY_S_MAX, "seconds", 0)
 
 /* Store the last cli_fail message as a health report about the data at `where`. Returns `rv`. */
 int conditions_report_failure(struct cli_link *link, const char *kind, const char *where, int rv);

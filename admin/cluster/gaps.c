@@ -33,7 +33,9 @@ static json_t *check_backup(const json_t *backups)
                 "the backup is more than a minute old: check that parley-backup-continuous runs";
         else if (health_number(backup, "uploads_omitted") > 0 ||
                  health_flag(backup, "cold_omitted"))
-            advice = "the backup leaves out S3 objects: see `parley backup init --help`";
+            advice =
+                "the backup leaves out S3 objects: give the machine that makes it the buckets' "
+                "settings in logd.ini and chatd.ini";
         else
             return NULL;
     }

@@ -9,15 +9,6 @@
 
 enum { PAGE = 100 };
 
-struct confirm_options {
-    bool all;
-};
-
-static const struct command_option OPTIONS[] = {
-    {"all", NULL, "Confirm all applications", OPTION_FLAG(confirm_options, all)},
-    {0},
-};
-
 /* The attribute's value is the application's name, or empty to confirm it. */
 static int put(struct task *task, struct slice application, struct slice name)
 {
@@ -115,16 +106,14 @@ static bool is_named(const char *id, const char *wanted)
 
 static int run(struct cli *cli)
 {
-    bool all = ((const struct confirm_options *)cli->options)->all;
     const char *wanted = cli->words[0];
+    bool all = wanted != NULL && strcmp(wanted, "all") == 0;
     json_t *applications;
-    if (all && wanted != NULL)
-        return cli_fail(EXIT_USAGE, "pass an application or --all, not both");
-    int rv = all || wanted != NULL ? cli_connect_to_change(cli) : cli_connect(cli);
+    int rv = wanted != NULL ? cli_connect_to_change(cli) : cli_connect(cli);
     if (rv != 0) return rv;
     int err = list(cli->link->task, &applications);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
-    if (!all && wanted == NULL) {
+    if (wanted == NULL) {
         print_table(applications);
         return 0;
     }
@@ -148,7 +137,7 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_RESTORE_CONFIRM = {
     .name = "restore confirm",
-    .arguments = "[APPLICATION]",
+    .arguments = "[APPLICATION|all]",
     .summary = "Confirm that an application has dropped its positions from before a restore",
     .details =
         "After a restore, new records reuse the numbers of lost ones. Until you confirm an "
@@ -156,6 +145,5 @@ const struct command COMMAND_RESTORE_CONFIRM = {
         "arguments, this lists the applications that are waiting.",
     .example = "parley restore confirm app/shop",
     .shared = CLI_CLUSTER,
-    COMMAND_OPTIONS(confirm_options, OPTIONS),
     .run = run,
 };

@@ -10,10 +10,12 @@
 #include <stdlib.h>
 
 #include "admin/backup/chain.h"
+#include "admin/backup/repository/recovery_file.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/cli/key_option.h"
+#include "admin/cli/machine.h"
 #include "admin/restore/restore.h"
 #include "raft/program/drill.h"
 
@@ -34,10 +36,6 @@ static const struct command_option OPTIONS[] = {
      "Take the deletions and access revocations from FOLDER; 'none' reapplies nothing, and reads "
      "no backup without --backup (default: the --backup folder)",
      OPTION_NONEMPTY(recover_options, restore.revocations)},
-    {"objects", "DIR",
-     "Put missing cold history and uploads back into the S3 buckets that logd.ini and chatd.ini in "
-     "DIR name (default: /etc/parley)",
-     OPTION_NONEMPTY(recover_options, restore.objects)},
     RESTORE_REPLICAS_OPTION(recover_options, restore.replicas),
     {"salvage", NULL,
      "Read a damaged write-ahead log up to the damage, and skip damaged replicas and backups; a "
@@ -221,8 +219,8 @@ static int plan_default_backup(struct restore_job *job)
     struct backup_folder folder;
     struct backup newest = {0};
     uint64_t damaged = 0;
-    if (strcmp(revocations, "none") == 0 ||
-        (name == NULL && scheduled_setting(job->link.task, "DIR")[0] == '\0'))
+    if (strcmp(revocations, "none") == 0 || (name == NULL && !machine_has(RECOVERY_FILE) &&
+                                             scheduled_folder(job->link.task)[0] == '\0'))
         return 0;
     int rv = series_find(&job->options.folder, &job->link, name, 0, &folder);
     if (rv == 0) rv = folder_readable(&folder, 0, &newest, &damaged);
@@ -273,8 +271,6 @@ static int run(struct cli *cli)
     if (rv == 0) rv = restore_open(cli, &options->restore, &job);
     if (rv != 0) return rv;
     rv = plan(&job, options->backup, &keys);
-    if (rv == 0 && options->restore.objects[0] != '\0' && job.folder.env == NULL)
-        rv = cli_fail(EXIT_USAGE, "--objects requires --backup, which has the objects' copies");
     job.was_encrypted |= keys.current != KEY_ID_PLAIN;
     if (rv == 0) rv = restore_run(&job);
     if (rv == 0) output_json(restore_report(&job));

@@ -22,6 +22,7 @@
 #include "admin/backup/lineage.h"
 #include "admin/backup/repository/ownership.h"
 #include "admin/backup/repository/successor.h"
+#include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
 #include "admin/check/checker.h"
 #include "admin/cli/audit.h"
@@ -378,9 +379,10 @@ static bool is_successor_folder(const struct restore_job *job, const struct back
 static int open_revocations(struct restore_job *job, struct backup_folder *out, bool *separate)
 {
     struct folder_options options = job->options.folder;
-    const char *key = job->options.revocations_key;
-    if (key != NULL && key[0] != '\0') options.key = key;
     *separate = job->options.revocations[0] != '\0';
+    /* --key is for the backup, whose key may be older than that of this machine's repository. */
+    if (*separate && scheduled_is_folder(job->link.task, job->options.revocations))
+        options.key = "";
     int rv = *separate ? series_find(&options, &job->link, job->options.revocations, 0, out)
                        : successor_find(&job->folder, out, separate);
     return rv != 0 || !*separate ? rv : series_enter_revocations(out);
@@ -478,7 +480,7 @@ static int prepare(struct restore_job *job)
     if (rv == 0) rv = restore_check_rollback(job, &job->folder);
     if (rv == 0) rv = collect_revocations(job);
     if (rv == 0 && !drill_is_active())
-        rv = refill_open(&job->refill, &job->folder, job->options.objects,
+        rv = refill_open(&job->refill, &job->folder,
                          job->options.salvage || job->link.client == NULL);
     if (rv != 0 || job->link.client == NULL) return rv;
     rv = unfinished_find(job, &job->resuming);

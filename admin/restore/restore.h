@@ -17,10 +17,7 @@
 
 struct restore_options {
     struct folder_options folder;
-    const char *revocations;     /* A folder, "none", or empty to use the backup's folder. */
-    const char *revocations_key; /* The key file of that folder; may be NULL or empty. */
-    const char
-        *objects; /* The folder with the buckets' settings, or NULL or empty for this machine's. */
+    const char *revocations; /* A folder, "none", or empty to use the backup's folder. */
     bool salvage, dry_run;
     int64_t until_ms;    /* The value of --until, or 0. Only `parley restore` has this option. */
     uint64_t partitions; /* The new partition count, or 0 to keep the old one. */

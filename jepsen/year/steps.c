@@ -442,7 +442,7 @@ static void restore(const struct scene *scene)
     start_each(site, 1, 3, LOGD);
     snprintf(nodes, sizeof(nodes), "--nodes %s", nodes_list(site, list));
     with_backups(scene, "restore", nodes);
-    site_do(site, "parley restore confirm --all %s", nodes);
+    site_do(site, "parley restore confirm all %s", nodes);
     start_each(site, 1, STEP_FRONTS, CHATD);
     step_fronts(site, scene->load->fronts);
     erasure_check(site, ERASED_CHAT, "zoe says");

@@ -126,18 +126,18 @@ class WithBackup(Archive):
     def test_restore(self):
         for folder in *map(self.cluster.folder, self.site.nodes), "index":
             shutil.rmtree(folder)
-        objects = []
         if self.release >= (0, 4):  # The backup also has the settings and the bucket's objects.
             self.parley("backup", "settings", *self.site.backup, "saved").ok()
             self.assertEqual(Path("saved/logd.ini").read_text(), self.site.recorded["settings"])
             self.site.bucket.objects.clear()
-            objects = ["--objects", "etc"]
+            Path("etc/parley.ini").touch()
+            os.environ["PARLEY_CONFIG"] = os.path.abspath("etc/parley.ini")
         self.parley("backup", "verify", *self.site.backup).ok()
         self.site.start_nodes()
-        cli("restore", *self.site.backup, *objects, "--nodes", at(*self.site.nodes), build=TESTED).ok()
+        cli("restore", *self.site.backup, "--nodes", at(*self.site.nodes), build=TESTED).ok()
         self.site.restored = True
         self.site.wait_until_healthy()
-        cli("restore", "confirm", "--all", "--nodes", at(*self.site.nodes), build=TESTED).ok()
+        cli("restore", "confirm", "all", "--nodes", at(*self.site.nodes), build=TESTED).ok()
         self.site.start_front()
         self.assert_restored()
         self.check_encryption_policy()
@@ -154,9 +154,11 @@ class WithBackup(Archive):
             del self.site.node_options["data_key"]
         self.site.start_nodes(upgrade_data="yes")
         self.raise_level()
-        self.configure(nodes=at(*self.site.nodes))
+        os.mkdir("operator")
+        write_settings(Path("operator/parley.ini"), nodes=at(*self.site.nodes))
+        os.environ["PARLEY_CONFIG"] = os.path.abspath("operator/parley.ini")
         if self.release >= (0, 4):
-            self.parley("backup", "init", *self.site.backup, "--no-settings", "--no-objects").ok()
+            self.parley("backup", "init", *self.site.backup).ok()
         before = self.parley("backup", "list", *self.site.backup, "--json").ok().json
         self.parley("backup", *self.site.backup).ok()
         after = self.parley("backup", "list", *self.site.backup, "--json").ok().json

@@ -406,9 +406,12 @@ step('the recovery key unlocks the whole chat in a new browser', async () => {
 });
 
 step(`a backup continues the one of ${RELEASE}, and is restored`, async () => {
-    await cluster.parley('backup', ...backup(), ...wholeService());
+    process.env.PARLEY_CONFIG = cluster.path('etc/parley.ini');
+    await cluster.write('etc/parley.ini', `[parley]\nnodes = ${cluster.nodeAddresses}\n`);
+    await cluster.parley('backup', 'init', ...backup());
+    await cluster.parley('backup');
     await cluster.replaceNodes(1);
-    await cluster.parley('restore', ...backup(), '--objects', cluster.path('etc'));
+    await cluster.parley('restore', cluster.path('etc/recovery.json'));
     await startFront(1);
     await checkChannel(1);
     const { ev } = await carol().ask('hist', { c: SIDE_CHAT, from: 1 });

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "admin/backup/continuous/schedule.h"
+#include "admin/backup/repository/recovery_file.h"
 #include "admin/cli/machine.h"
 #include "admin/cluster/advice.h"
 #include "admin/cluster/conditions.h"
@@ -25,7 +26,7 @@ enum {
     JOIN_MS = 1000, /* A new member needs this long to hear from the others. */
     STANDBY_POLL_MS = 100,
     SETTINGS_POLL_MS = 5000,
-    SETTINGS_BYTES_MAX = 16 * 1024,
+    SETTINGS_BYTES_MAX = 128 * 1024,
     REPORT_MS = 60 * 1000,
     MISSED_ROUNDS = 12, /* A failure or a delay is reported once it lasts this many intervals. */
     /* A success does not replace a failure that another machine has reported this recently. */
@@ -138,7 +139,7 @@ static uint64_t settings_hash(void)
 {
     char path[CLI_PATH_BYTES], memory[SETTINGS_BYTES_MAX];
     struct slice text;
-    return small_file_read(machine_path("backup.env", path), memory, sizeof(memory), &text)
+    return small_file_read(machine_path(RECOVERY_FILE, path), memory, sizeof(memory), &text)
                ? hash64(text)
                : 0;
 }
@@ -151,7 +152,7 @@ static bool is_writer(const struct service *service, struct slice group)
     return assignment_role(service->assignment, group, PROMPT | BUSY) == ASSIGNED_PRIMARY;
 }
 
-/* Write or stand by. Returns 0 when backup.env or the nodes have changed. */
+/* Write or stand by. Returns 0 when the recovery file or the nodes have changed. */
 static int serve(struct service *service, struct continuous_writer *writer)
 {
     struct cli_link *link = service->cli->link;
@@ -197,6 +198,9 @@ static int connect_and_serve(struct service *service)
     if (rv != 0) return rv;
     cli->accepts_old_data = true;
     rv = survey.restoring ? cli_fail(EXIT_UNHEALTHY, ADVICE_RESTORE) : cli_connect(cli);
+    /* Convert backup.env. If that fails, the backups go on with its settings. */
+    if (rv == 0 && !machine_has(RECOVERY_FILE)) (void)!schedule_init(cli);
+    service->settings_hash = settings_hash();
     if (rv == 0) {
         struct continuous_writer *writer = mem_zero(sizeof(*writer));
         uint64_t since_ms = service->working_since_ms = env_now_ms(cli->link->env);
@@ -215,30 +219,19 @@ static int connect_and_serve(struct service *service)
     return rv;
 }
 
-/* A process that a service has started inherits the variable too. */
-static bool is_systemd_service(void)
-{
-    const char *pid = getenv("SYSTEMD_EXEC_PID");
-    return pid != NULL && strtol(pid, NULL, 10) == getpid();
-}
-
 static int run(struct cli *cli)
 {
     const struct continuous_options *options = cli->options;
     struct service service = {
         .cli = cli, .every_ms = options->every_s * 1000, .retry_ms = RETRY_MS_MIN};
-    if (!machine_has("backup.env"))
+    if (!machine_has(RECOVERY_FILE) && !machine_has("backup.env"))
         return cli_fail(EXIT_USAGE, "this machine has no repository: run `parley backup init`");
     const struct cli given = *cli;
     int rv = machine_require_own(cli, "run this command on one of that cluster's machines");
     if (rv != 0) return rv;
-    const uint64_t first_hash = settings_hash();
     output_note(
         "parley: started; while another machine writes to the repository, this one stands by\n");
     while (rv != EXIT_USAGE) {
-        service.settings_hash = settings_hash();
-        /* systemd starts the service again, with any new credentials in its environment. */
-        if (service.settings_hash != first_hash && is_systemd_service()) return 0;
         *cli = given; /* The nodes may have changed, or a restore may have replaced the cluster. */
         rv = connect_and_serve(&service);
         if (rv == 0 || rv == EXIT_USAGE) continue;

@@ -52,11 +52,6 @@ static void start(const struct round *round, enum schedule_kind kind,
     job->pid = spawn_backup_command(round->cli, request);
 }
 
-static const char *every_option(const struct round *round, int64_t every_ms)
-{
-    return task_format(round->task, "--every=%" PRId64, every_ms / 1000).data;
-}
-
 /* ---- the jobs ---- */
 
 static void start_backup(const struct round *round)
@@ -71,8 +66,7 @@ static void start_backup(const struct round *round)
         job->runs_count = 0;
     if ((is_due || round->writer->capture.needs_backup) &&
         round->schedule->jobs[JOB_FORGET].pid == 0 && may_start(round, JOB_BACKUP, every_ms))
-        start(round, JOB_BACKUP,
-              &(struct spawn_request){.words = {"backup", every_option(round, every_ms)}});
+        start(round, JOB_BACKUP, &(struct spawn_request){.words = {"backup"}});
 }
 
 /* While segments are being stored, nothing can have been revoked without a new one, and naming
@@ -82,8 +76,7 @@ static void start_revocations(const struct round *round)
     struct schedule *schedule = round->schedule;
     const struct continuous_writer *writer = round->writer;
     int64_t every_ms = scheduled_every_ms(round->task, SCHEDULED_REVOCATIONS);
-    struct spawn_request request = {
-        .words = {"backup", "revocations", every_option(round, every_ms)}, .quiet = true};
+    struct spawn_request request = {.words = {"backup", "revocations"}, .quiet = true};
     uint32_t id = writer->is_writing ? writer->progress.id : 0;
     if (writer->backup_ms == 0 || schedule->jobs[JOB_REVOCATIONS].pid != 0 ||
         !has_passed(round, schedule->jobs[JOB_REVOCATIONS].started_ms, every_ms))
@@ -91,16 +84,14 @@ static void start_revocations(const struct round *round)
     if (writer->is_writing && (id == 0 || id == schedule->recorded_id)) {
         if (!has_passed(round, schedule->idle_reported_ms, every_ms)) return;
         schedule->idle_reported_ms = env_now_ms(round->task->env);
-        conditions_record_scheduled(round->task, REPORT_REVOCATIONS_FAILED,
-                                    (uint64_t)every_ms / 1000);
+        scheduled_record_run(round->task, SCHEDULED_REVOCATIONS);
         return;
     }
     if (writer->is_writing) {
-        struct folder_options options = {"", "", "", "", "", "", .writes = true};
-        scheduled_options(round->task, writer->capture.folder.path, &options);
-        request.words[3] = writer->capture.folder.path;
-        request.words[4] = options.key[0] != '\0' ? "--key" : NULL;
-        request.words[5] = options.key;
+        const char *key = scheduled_key(round->task);
+        request.words[2] = writer->capture.folder.path;
+        request.words[3] = key[0] != '\0' ? "--key" : NULL;
+        request.words[4] = key;
     }
     schedule->started_id = id;
     start(round, JOB_REVOCATIONS, &request);
@@ -121,10 +112,7 @@ static void start_verification(const struct round *round)
         (void)!backup_check_write(round->task, round->writer->repository, BACKUP_VERIFIED, now_ms);
     } else if ((now_ms - VERIFY_AT_MS) / every_ms != (last_ms - VERIFY_AT_MS) / every_ms) {
         schedule->must_forget = false; /* It depends on the new result. */
-        start(round, JOB_VERIFY,
-              &(struct spawn_request){
-                  .words = {"backup", "verify", "--record", every_option(round, every_ms)},
-                  .options = scheduled_setting(round->task, "VERIFY_OPTIONS")});
+        start(round, JOB_VERIFY, &(struct spawn_request){.words = {"backup", "verify"}});
     }
 }
 
@@ -149,7 +137,7 @@ static void start_drill(const struct round *round)
     start(
         round, JOB_DRILL,
         &(struct spawn_request){
-            .words = {"restore", "--drill", "--stop",
+            .words = {"restore", "--drill", "--dry-run",
                       task_format(task, "--dir=%s/parley-drill-%016" PRIx64, folder_temporary(), id)
                           .data,
                       task_format(task, "--port=%" PRIu64, DRILL_PORT_MIN + id % DRILL_PORTS).data},
@@ -188,12 +176,19 @@ static enum job_outcome collect(struct schedule_job *job)
     return job->status == 0 ? SUCCEEDED : FAILED;
 }
 
+/* Like collect, but also tell the cluster that the job is on schedule, even if it has failed. */
+static enum job_outcome collect_scheduled(const struct round *round, enum schedule_kind kind,
+                                          enum scheduled_job job)
+{
+    enum job_outcome outcome = collect(&round->schedule->jobs[kind]);
+    if (outcome != NO_NEWS) scheduled_record_run(round->task, job);
+    return outcome;
+}
+
 static void end_verification(const struct round *round)
 {
-    struct thinning_rules rules;
     struct schedule *schedule = round->schedule;
-    /* If the rules are invalid, `forget` reports that. */
-    schedule->must_forget = !scheduled_rules(round->task, &rules) || thinning_has_rules(&rules);
+    schedule->must_forget = round->writer->has_rules;
     schedule->jobs[JOB_FORGET].runs_count = 0;
     /* If the cluster cannot record this, the pause between runs still applies. */
     if (backup_check_write(round->task, round->writer->repository, BACKUP_VERIFIED,
@@ -223,12 +218,15 @@ void schedule_poll(struct schedule *schedule, const struct cli *cli,
 {
     const struct round round = {schedule, cli, writer, cli->link->task};
     struct schedule_job *jobs = schedule->jobs;
-    enum job_outcome revocations = collect(&jobs[JOB_REVOCATIONS]);
+    enum job_outcome revocations =
+        collect_scheduled(&round, JOB_REVOCATIONS, SCHEDULED_REVOCATIONS);
     if (revocations == SUCCEEDED) schedule->recorded_id = schedule->started_id;
     /* The job may have found that another cluster has taken over the repository. */
-    if (collect(&jobs[JOB_BACKUP]) == FAILED || revocations == FAILED) continuous_recheck(writer);
+    if (collect_scheduled(&round, JOB_BACKUP, SCHEDULED_BACKUP) == FAILED || revocations == FAILED)
+        continuous_recheck(writer);
     if (collect(&jobs[JOB_FORGET]) == SUCCEEDED) schedule->must_forget = false;
-    if (collect(&jobs[JOB_VERIFY]) == SUCCEEDED) end_verification(&round);
+    if (collect_scheduled(&round, JOB_VERIFY, SCHEDULED_VERIFY) == SUCCEEDED)
+        end_verification(&round);
     if (collect(&jobs[JOB_DRILL]) != NO_NEWS) end_drill(&round);
     /* `forget` would skip the folder that a backup is writing to, and delete what a drill reads. */
     if (schedule->must_forget && jobs[JOB_BACKUP].pid == 0 && jobs[JOB_DRILL].pid == 0 &&

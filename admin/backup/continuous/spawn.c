@@ -54,19 +54,14 @@ pid_t spawn_backup_command(const struct cli *cli, const struct spawn_request *re
 {
     struct task *task = cli->link->task;
     struct buf *argv = task_buf(task);
-    char *options = mem_string(slice_str(request->options != NULL ? request->options : "")), *rest;
     add_word(argv, "parley");
     for (size_t i = 0; i < ARRAY_COUNT(request->words) && request->words[i] != NULL; i++)
         add_word(argv, request->words[i]);
     if (!request->offline) add_cluster_options(cli, argv);
-    for (char *word = strtok_r(options, " \t", &rest); word != NULL;
-         word = strtok_r(NULL, " \t", &rest))
-        add_word(argv, word);
     add_word(argv, NULL);
     (void)signal(SIGCHLD, SIG_DFL); /* An inherited SIG_IGN would discard the exit status. */
     pid_t parent = getpid(), pid = fork();
     if (pid == 0) run_child(parent, request->quiet, (void *)argv->data);
     if (pid < 0) (void)cli_fail(EXIT_FAILED, "cannot start a backup job: %s", strerror(errno));
-    free(options);
     return pid < 0 ? 0 : pid;
 }

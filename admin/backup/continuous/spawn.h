@@ -10,7 +10,6 @@
 
 struct spawn_request {
     const char *words[8]; /* The arguments after `parley`, up to the first NULL. */
-    const char *options;  /* More arguments, separated by spaces, or NULL. */
     bool offline;         /* The command does not use the cluster. */
     bool quiet;           /* Discard the command's standard output. */
 };

@@ -34,11 +34,11 @@ static int check_repository(struct continuous_writer *writer)
     folder_enter(folder, NULL);
     int rv = scheduled_repository_open(folder, &repository);
     if (rv == 0) rv = ownership_stop_if_lost(folder, &repository, writer->survey->cli->nodes_count);
-    if (rv == 0) rv = repository_check(folder, &repository, REPOSITORY_ANYTHING);
+    if (rv == 0) rv = repository_check(folder, &repository);
     writer->needs_init = rv == 0 && repository.id == 0;
-    if (writer->needs_init)
-        return cli_fail(EXIT_FAILED, "%s is not a repository yet: run `parley backup init`",
-                        folder->path);
+    if (writer->needs_init) return cli_fail(EXIT_FAILED, REPOSITORY_MISSING, folder->path);
+    const struct thinning_rules rules = repository_rules(&repository);
+    writer->has_rules = thinning_has_rules(&rules);
     if (rv == 0 && writer->repository != 0 && writer->repository != repository.id)
         return cli_fail(EXIT_FAILED, "another repository has replaced the one in %s", folder->path);
     writer->repository = writer->capture.repository = repository.id;
@@ -52,7 +52,7 @@ int continuous_open(struct cli_link *link, const struct survey *survey, uint64_t
     struct capture *capture = &out->capture;
     out->survey = survey;
     out->every_ms = every_ms;
-    capture->objects = scheduled_setting(link->task, "OBJECTS");
+    capture->objects = scheduled_bucket_settings(link->task, survey->cli);
     int rv = folder_find(&options, link, NULL, &capture->folder);
     if (rv == 0) rv = folder_locate(&options, link, folder_temporary(), &capture->temporary);
     if (rv == 0 && at_rest_is_on(survey)) rv = at_rest_require_key(&capture->folder);

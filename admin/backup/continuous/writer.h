@@ -16,6 +16,7 @@
 
 struct continuous_writer {
     uint64_t repository; /* The repository's id. */
+    bool has_rules;      /* Whether its backups expire. */
     /* Whether the last continuous_write read the cluster's records, and whether it also stored all
      * changes, in the subfolder capture.folder. */
     bool is_informed, is_writing;

@@ -90,9 +90,7 @@ int buckets_open(struct buckets *buckets, struct cli_link *link, const char *dir
     }
     if (any) return rv;
     return cli_fail(EXIT_FAILED,
-                    "%s has neither logd.ini nor chatd.ini: name the folder with the buckets' "
-                    "settings, such as /etc/parley",
-                    dir);
+                    "%s has neither logd.ini nor chatd.ini: put the buckets' settings there", dir);
 }
 
 void buckets_close(struct buckets *buckets)

@@ -213,7 +213,7 @@ static int check_piece(void *arg, const struct piece_view *view)
     if (entry == NULL)
         return cli_fail(
             EXIT_FAILED,
-            "the previous backup's list of objects is incomplete: back up once without --quick");
+            "the previous backup's list of objects is incomplete: run `parley backup --full`");
     entry->dropped = false;
     if (entry->stored) return 0;
     int rv = buckets_require(&copier->buckets, OBJECT_COLD);
@@ -228,7 +228,7 @@ static void set_cold_dropped(struct inventory *inventory, bool dropped)
 }
 
 /* Before new cold history objects are copied, verify them by decrypting their pieces. Also remove
- * unused objects from the inventory. They accumulate because a --quick backup starts from the
+ * unused objects from the inventory. They accumulate because a quick backup starts from the
  * previous inventory. */
 static int check_cold(struct copier *copier)
 {
@@ -349,7 +349,7 @@ static int copy_and_save(struct copier *copier)
     return err != 0 ? pool_fail(&copier->pool, err) : rv;
 }
 
-/* Write an empty marker file to show that this backup was made with --objects. If the inventory is
+/* Write an empty marker file to show that this backup includes objects. If the inventory is
  * later lost, the marker shows that there should be one. */
 static int save_marker(const struct backup_folder *folder, uint64_t number)
 {
@@ -439,8 +439,9 @@ static int copy_changes(struct copier *copier, const char *dir, const char *path
     int rv = err != 0 ? folder_fail(folder, path, err)
                       : buckets_open(&copier->buckets, folder->link, copier->copy->settings);
     if (rv == 0) rv = probe_stored(copier);
-    if (rv == 0) rv = copy_kind(copier, OBJECT_COLD);
-    if (rv == 0) rv = copy_kind(copier, OBJECT_UPLOAD);
+    /* Missing settings must not stop the segments. The next backup reports them. */
+    for (enum object_kind kind = 0; kind < OBJECT_KINDS && rv == 0; kind++)
+        if (copier->buckets.has[kind]) rv = copy_kind(copier, kind);
     return rv;
 }
 

@@ -204,10 +204,10 @@ static int check_skipped(struct refill *refill, const char *dir, uint64_t number
     if (count > 0 && !lenient)
         return cli_fail(EXIT_FAILED,
                         "nothing was done: the backup has %" PRIu64
-                        " S3 object%s, but no settings name a bucket for them. Pass --objects with "
-                        "the folder that has logd.ini and chatd.ini, or add --salvage to restore "
-                        "without them",
-                        PLURAL(count));
+                        " S3 object%s, but no settings name a bucket for them. Put logd.ini and "
+                        "chatd.ini in %s, for example with `parley backup settings`, or add "
+                        "--salvage to restore without them",
+                        PLURAL(count), machine_path("", (char[CLI_PATH_BYTES]){0}));
     if (count > 0)
         fprintf(stderr,
                 "parley: warning: not restoring %" PRIu64
@@ -227,12 +227,10 @@ static void warn_of_omitted(const struct backup_folder *folder)
                 PLURAL(count));
 }
 
-int refill_open(struct refill *refill, const struct backup_folder *folder, const char *settings,
-                bool lenient)
+int refill_open(struct refill *refill, const struct backup_folder *folder, bool lenient)
 {
     uint64_t number;
-    bool named = settings != NULL && settings[0] != '\0';
-    bool wanted = named || machine_has("logd.ini") || machine_has("chatd.ini");
+    bool wanted = machine_has("logd.ini") || machine_has("chatd.ini");
     *refill = (struct refill){.quick = true, .restoring = true};
     if (folder->env == NULL) return 0;
     int err = folder_newest_file(folder, folder->path, INVENTORY_SUFFIX, UINT64_MAX, &number);
@@ -244,13 +242,11 @@ int refill_open(struct refill *refill, const struct backup_folder *folder, const
     bool has_copies = number != 0;
     if (!has_copies && wanted) err = pool_has_copies(&refill->pool, &has_copies);
     if (err != 0) return pool_fail(&refill->pool, err);
-    if (!has_copies && named) output_note("parley: the backup has no copies of S3 objects\n");
     if (!has_copies) return 0;
     refill->active = wanted;
-    if (!named) settings = machine_path("", task_alloc(folder->link->task, CLI_PATH_BYTES));
+    const char *settings = machine_path("", task_alloc(folder->link->task, CLI_PATH_BYTES));
     int rv = wanted ? buckets_open(&refill->buckets, folder->link, settings) : 0;
-    refill->active &=
-        named || refill->buckets.has[OBJECT_COLD] || refill->buckets.has[OBJECT_UPLOAD];
+    refill->active &= refill->buckets.has[OBJECT_COLD] || refill->buckets.has[OBJECT_UPLOAD];
     return rv != 0 || number == 0 ? rv : check_skipped(refill, folder->path, number, lenient);
 }
 
@@ -281,16 +277,9 @@ json_t *refill_json(const struct refill *refill, json_t *result)
 
 struct refill_options {
     struct folder_options folder;
-    const char *settings;
-    bool quick;
 };
 
 static const struct command_option OPTIONS[] = {
-    {"objects", "DIR",
-     "Use the buckets that logd.ini and chatd.ini in DIR name (default: /etc/parley)",
-     OPTION_NONEMPTY(refill_options, settings)},
-    {"quick", NULL, "Look only for missing objects, instead of reading the others too",
-     OPTION_FLAG(refill_options, quick)},
     {OPTION_GROUP(refill_options, folder, FOLDER_OPTIONS)},
     {0},
 };
@@ -317,20 +306,15 @@ static int refill_all(struct cli *cli, struct refill *refill)
 static int run(struct cli *cli)
 {
     const struct refill_options *options = cli->options;
-    struct refill refill = {.active = true, .quick = options->quick};
+    struct refill refill = {.active = true};
     struct backup_folder folder = {0};
     struct backup backup = {0};
-    char own[CLI_PATH_BYTES];
-    const char *dir = options->settings[0] != '\0' ? options->settings : machine_path("", own);
-    if (dir == own && !machine_has("logd.ini") && !machine_has("chatd.ini"))
-        return cli_fail(
-            EXIT_USAGE,
-            "--objects is required: the folder with the buckets' settings, such as /etc/parley");
+    char dir[CLI_PATH_BYTES];
     int rv = cli_connect_to_change(cli);
     if (rv == 0) rv = series_find(&options->folder, cli->link, cli->words[0], 0, &folder);
     /* Load a manifest only to check that the key is correct. */
     if (rv == 0) rv = folder_backup(&folder, 0, true, &backup);
-    if (rv == 0) rv = buckets_open(&refill.buckets, cli->link, dir);
+    if (rv == 0) rv = buckets_open(&refill.buckets, cli->link, machine_path("", dir));
     if (rv == 0) pool_init(&refill.pool, &folder);
     if (rv == 0) rv = refill_all(cli, &refill);
     refill_close(&refill);
@@ -345,10 +329,9 @@ const struct command COMMAND_BACKUP_RESTORE_OBJECTS = {
     .summary = "Put lost S3 objects of the running cluster back from a backup",
     .details =
         "The command reads all cold history and uploads in the buckets, and replaces the missing "
-        "and damaged objects. Deleted files do not come back. The backup must have been made with "
-        "--objects.",
-    .example =
-        "parley backup restore-objects /backup --objects /etc/parley --key /etc/parley/backup.key",
+        "and damaged objects. Deleted files do not come back. The buckets are those in this "
+        "machine's logd.ini and chatd.ini.",
+    .example = "parley backup restore-objects",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(refill_options, OPTIONS),
     .run = run,

@@ -22,12 +22,10 @@ struct refill {
     struct buckets buckets;
 };
 
-/* Prepare to restore objects from `folder`. If there is no backup, folder->env is NULL. `settings`
- * is the directory with logd.ini and chatd.ini, or else empty or NULL for this machine's. Both
- * are borrowed. Unless `lenient` is set, it is an error if the backup has objects without a bucket.
- * Always call refill_close afterward. */
-MUST_CHECK int refill_open(struct refill *refill, const struct backup_folder *folder,
-                           const char *settings, bool lenient);
+/* Prepare to restore objects from `folder`, which is borrowed, to the buckets in this machine's
+ * settings. If there is no backup, folder->env is NULL. Unless `lenient` is set, it is an error if
+ * the backup has objects without a bucket. Always call refill_close afterward. */
+MUST_CHECK int refill_open(struct refill *refill, const struct backup_folder *folder, bool lenient);
 void refill_close(struct refill *refill);
 
 /* Restore the lost objects of cold history, or of uploads. A restore calls refill_cold before it

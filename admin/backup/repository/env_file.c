@@ -1,164 +1,104 @@
-/* admin/backup/repository/env_file.c -- see env_file.h. */
+/* admin/backup/repository/env_file.c -- see env_file.h. The syntax is that of systemd's
+ * EnvironmentFile, except that a comment may follow a value. */
 #include "admin/backup/repository/env_file.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
-#include <unistd.h>
 
+#include "admin/backup/folder.h"
 #include "admin/cli/machine.h"
-#include "admin/cluster/conditions.h"
 #include "chatd/db/cluster.h"
+#include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 #include "raft/program/settings.h"
 
-#define FILE_NAME "backup.env"
 #define PREFIX "PARLEY_BACKUP_"
+#define SPACES " \t\r\n"
 
-/* systemd's commands never use the values of the first two, so those may have a comment. */
-static const char *const NAMES[] = {
-    "MONTHS", "QUICK",          "DIR",   "OPTIONS",           "SETTINGS",     "OBJECTS",
-    "KEEP",   "VERIFY_OPTIONS", "EVERY", "REVOCATIONS_EVERY", "VERIFY_EVERY", "RATE"};
-enum { COMMENTABLE_COUNT = 2 };
-
-/* A quoted value may span lines. */
-static void join_quoted_lines(char *at)
+/* Cut the value off the text at *rest, and advance that to the next line. */
+static char *take_value(char **rest)
 {
-    for (; *at != '\0'; at += strcspn(at, "\n")) {
-        at += strspn(at, " \t\r\n");
-        at += strcspn(at, "=#;\n");
-        if (*at != '=' || (at[1] != '"' && at[1] != '\'')) continue;
-        const char *end = strchr(at + 2, at[1]);
-        if (end == NULL || strchr(" \t\r\n", end[1]) == NULL) continue;
-        for (; at < end; at++)
-            if (*at == '\n') *at = ' ';
+    char *value = *rest + strspn(*rest, " \t");
+    char *quote = *value == '"' || *value == '\'' ? strchr(value + 1, *value) : NULL;
+    *rest = quote != NULL ? quote + 1 : value;
+    char *end = strsep(rest, "\n");
+    if (quote != NULL) {
+        *quote = '\0';
+        return value + 1;
     }
-}
-
-/* Return the text with continued lines joined, or NULL after setting `why`. */
-static char *read_text(struct task *task, char why[SETTINGS_WHY_BYTES])
-{
-    char path[CLI_PATH_BYTES];
-    struct buf *file = task_secret_buf(task);
-    if (settings_text(machine_path(FILE_NAME, path), file, why) != 0) return NULL;
-    char *text = (char *)file->data;
-    for (char *at = text; (at = strstr(at, "\\\n")) != NULL;)
-        memmove(at, at + 2, strlen(at + 2) + 1);
-    join_quoted_lines(text);
-    return text;
-}
-
-static const char *name_of(struct task *task, const char *line)
-{
-    line += strspn(line, " \t");
-    return task_format(task, "%.*s", (int)strcspn(line, " \t="), line).data;
-}
-
-static const char *unquote(struct task *task, const char *raw)
-{
-    char *value = options_variable_value(raw);
-    task_defer(task, free, value);
+    while (*end != '\0' && !(strchr("#;", *end) != NULL && strchr(" \t", end[-1]) != NULL))
+        end++;
+    while (end > value && strchr(SPACES, end[-1]) != NULL)
+        end--;
+    *end = '\0';
     return value;
 }
 
-/* Cut off a comment. Returns what is wrong with the value, or NULL. */
-static const char *clean_value(char *value, bool may_have_comment)
-{
-    char *at = value + strspn(value, " \t");
-    if (*at == '"' || *at == '\'') at = strchr(at + 1, *at);
-    if (at == NULL) return "the closing quote is missing";
-    for (; *at != '\0'; at++) {
-        if ((*at != '#' && *at != ';') || (at[-1] != ' ' && at[-1] != '\t')) continue;
-        *at = '\0';
-        return may_have_comment ? NULL : "move the comment to a line of its own";
-    }
-    return NULL;
-}
-
-static const char *check_value(const char *name, const char *value)
-{
-    static const char *const SWITCHES[] = {"1", "y", "yes", "on",  "true",
-                                           "0", "n", "no",  "off", "false"};
-    const char *why;
-    if (value[0] == '\0') return NULL;
-    if (strstr(name, "EVERY") != NULL &&
-        option_number(value, 1, JOB_EVERY_S_MAX, &(uint64_t){0}, &why) != 0)
-        return "expected a number of seconds, up to a year";
-    if (strcmp(name, "RATE") == 0 &&
-        option_number(value, 1, BACKUP_RATE_MIB_MAX, &(uint64_t){0}, &why) != 0)
-        return "expected a number of MiB per second";
-    for (size_t i = 0; i < ARRAY_COUNT(SWITCHES); i++)
-        if (slice_is_nocase(slice_str(value), SWITCHES[i])) return NULL;
-    return strcmp(name, "QUICK") == 0 ? "expected yes or no" : NULL;
-}
-
-/* Returns what is wrong with the line, or NULL. */
-static const char *read_line(struct task *task, char *line, struct backup_env *env)
-{
-    const char *name = name_of(task, line);
-    char *equals = line + strlen(name) + strspn(line + strlen(name), " \t");
-    size_t known = 0;
-    if (strcmp(name, "export") == 0) return "remove `export`, because systemd ignores such lines";
-    if (*equals != '=') return "expected NAME=VALUE";
-    if (!slice_starts_nocase(slice_str(name), "PARLEY_BACKUP")) return NULL;
-    while (known < ARRAY_COUNT(NAMES) &&
-           !slice_is(task_format(task, PREFIX "%s", NAMES[known]), name))
-        known++;
-    if (known == ARRAY_COUNT(NAMES)) return "there is no such variable";
-    const char *fault = clean_value(equals + 1, known < COMMENTABLE_COUNT);
-    if (strcmp(NAMES[known], "DIR") == 0) env->invalid_dir = fault != NULL;
-    const char *value = unquote(task, equals + 1);
-    json_object_set_new(env->values, NAMES[known], json_string_nocheck(value));
-    return fault != NULL ? fault : check_value(NAMES[known], value);
-}
-
-struct backup_env backup_env_read(struct task *task)
+/* Return the variables by their names without PREFIX. */
+static json_t *read_variables(struct task *task)
 {
     char path[CLI_PATH_BYTES], why[SETTINGS_WHY_BYTES];
-    struct backup_env env = {.values = db_json(task, json_object())};
-    char *rest = read_text(task, why);
-    for (unsigned number = 1; rest != NULL; number++) {
-        char *line = strsep(&rest, "\n");
-        line += strspn(line, " \t\r");
-        const char *fault = strchr("#;", line[0]) != NULL ? NULL : read_line(task, line, &env);
-        if (fault != NULL && env.fault == NULL)
-            env.fault =
-                task_format(task, "%s:%u: %s", machine_path(FILE_NAME, path), number, fault).data;
+    json_t *variables = db_json(task, json_object());
+    struct buf *file = task_secret_buf(task);
+    if (settings_text(machine_path("backup.env", path), file, why) != 0) return variables;
+    char *rest = (char *)file->data;
+    for (char *at = rest; (at = strstr(at, "\\\n")) != NULL;)
+        memmove(at, at + 2, strlen(at + 2) + 1);
+    while (rest != NULL) {
+        char *name = rest + strspn(rest, SPACES), *equals = name + strcspn(name, "=\n");
+        rest = *equals == '=' && starts_with(name, PREFIX) ? equals + 1 : NULL;
+        if (rest == NULL) {
+            rest = strchr(name, '\n');
+            continue;
+        }
+        name[strcspn(name, " \t=")] = '\0';
+        json_object_set_new_nocheck(variables, name + strlen(PREFIX),
+                                    json_string_nocheck(take_value(&rest)));
     }
-    return env;
+    return variables;
 }
 
-int backup_env_write_private(struct task *task, const char *name, struct slice text)
+static void add_folder_options(struct task *task, const char *options, json_t *out)
 {
-    char dir[CLI_PATH_BYTES], path[CLI_PATH_BYTES], draft[CLI_PATH_BYTES + 8];
-    snprintf(draft, sizeof(draft), "%s.XXXXXX", machine_path(name, path));
-    int fd = mkostemp(draft, O_CLOEXEC);
-    if (fd < 0) return cli_fail(EXIT_FAILED, "cannot write %s: %s", path, strerror(errno));
-    bool written = write(fd, text.data, text.len) == (ssize_t)text.len && fsync(fd) == 0;
-    close(fd);
-    int err = written ? env_replace(task->env, machine_path("", dir), draft, path) : ERR_IO;
-    if (err == 0) return 0;
-    (void)unlink(draft);
-    return cli_fail(EXIT_FAILED, "cannot write %s: %s", path, err_text(err));
+    char *words = mem_string(slice_str(options)), *rest;
+    task_defer(task, free, words);
+    for (char *flag = strtok_r(words, SPACES, &rest); flag != NULL;
+         flag = strtok_r(NULL, SPACES, &rest)) {
+        void *field;
+        const struct command_option *option =
+            starts_with(flag, "--")
+                ? command_options_find(FOLDER_OPTIONS, &(struct folder_options){0}, flag, &field)
+                : NULL;
+        if (option == NULL) continue;
+        const char *equals = strchr(flag, '=');
+        const char *value = equals != NULL ? equals + 1 : strtok_r(NULL, SPACES, &rest);
+        json_object_set_new(out, option->name, json_string_nocheck(value));
+    }
 }
 
-int backup_env_change(struct task *task, json_t *changes)
+static void add_number(const json_t *variables, const char *variable, json_t *out, const char *name)
 {
-    char why[SETTINGS_WHY_BYTES], *rest = read_text(task, why);
-    struct buf *text = task_secret_buf(task);
-    const char *name;
-    json_t *value;
-    if (json_object_size(changes) == 0) return 0;
-    if (rest == NULL && machine_has(FILE_NAME)) return cli_fail(EXIT_FAILED, "%s", why);
-    while (rest != NULL && rest[0] != '\0') {
-        const char *line = strsep(&rest, "\n");
-        name = name_of(task, line);
-        if (!starts_with(name, PREFIX) || json_object_get(changes, name + strlen(PREFIX)) == NULL)
-            buf_printf(text, "%s\n", line);
-    }
-    json_object_foreach(changes, name, value)
-    {
-        buf_printf(text, PREFIX "%s=%s\n", name, json_string_value(value));
-    }
-    return backup_env_write_private(task, FILE_NAME, buf_bytes(text));
+    uint64_t number;
+    if (slice_number(json_member_slice(variables, variable), &number) && number > 0)
+        json_object_set_new(out, name, json_of_uint(number));
+}
+
+json_t *backup_env_convert(struct task *task)
+{
+    const json_t *variables = read_variables(task);
+    struct slice folder = json_member_slice(variables, "DIR");
+    struct slice keep = json_member_slice(variables, "KEEP");
+    struct slice months = json_member_slice(variables, "MONTHS");
+    if (folder.len == 0) return NULL;
+    if (keep.len == 0 && months.len > 0 && slice_starts(folder, "/"))
+        keep = task_format(task, "months=%s", (const char *)months.data);
+    json_t *every = json_object();
+    json_t *out =
+        db_json(task, json_pack("{s:O, s:o, s:o}", "folder", json_object_get(variables, "DIR"),
+                                "keep", json_of_text(keep), "every", every));
+    add_folder_options(task, task_copy(task, json_member_slice(variables, "OPTIONS")).data, out);
+    add_number(variables, "RATE", out, "rate");
+    add_number(variables, "EVERY", every, "backup");
+    add_number(variables, "REVOCATIONS_EVERY", every, "revocations");
+    add_number(variables, "VERIFY_EVERY", every, "verify");
+    return out;
 }

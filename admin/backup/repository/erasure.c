@@ -104,8 +104,8 @@ int erasure_forecast(const struct backup_folder *folder, const struct thinning_r
                 "forget all earlier backups");
     else if (!forgets)
         buf_str(text,
-                "erased data stays until `parley backup forget` deletes its month, and backup.env "
-                "has no valid rule for that");
+                "erased data stays until `parley backup forget` deletes its month, and the "
+                "repository has no rules for that");
     else
         buf_printf(text, "on schedule, data erased now is deleted from the backups by %s",
                    date_text(due_ms, date));

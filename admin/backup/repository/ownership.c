@@ -56,8 +56,8 @@ void ownership_inherit(const struct backup_folder *folder, uint64_t predecessor)
         output_note("parley: the repository %s now belongs to the new cluster\n", root.path);
     else
         fprintf(stderr,
-                "parley: warning: to continue the backups in %s, run `parley backup init "
-                "--take-over` with permission to write there\n",
+                "parley: warning: to continue the backups in %s, run `parley backup init` with "
+                "permission to write there\n",
                 root.path);
 }
 

@@ -15,7 +15,6 @@
 #include "log/base/pack.h"
 
 #define SUFFIX ".identity"
-#define TAKE_OVER "`parley backup init --take-over`"
 
 enum { VERSION = 1, FILE_BYTES_MAX = 4096, KEEP_BYTES_MAX = 1024 };
 
@@ -38,6 +37,13 @@ bool repository_exists(const struct backup_folder *folder)
 {
     uint64_t generation;
     return find_newest(folder, &generation) == 0 && generation > 0;
+}
+
+struct thinning_rules repository_rules(const struct repository *repository)
+{
+    struct thinning_rules rules = {0};
+    (void)!thinning_parse(repository->keep, &rules);
+    return rules;
 }
 
 static int decode(struct task *task, struct slice bytes, struct repository *out)
@@ -155,12 +161,12 @@ static int delete_oldest_record(struct task *task)
 }
 
 int repository_record(const struct backup_folder *folder, const struct repository *repository,
-                      bool monthly, json_t *facts)
+                      json_t *facts)
 {
     char host[HOST_NAME_MAX + 1];
     struct task *task = folder->link->task;
     const char *name = record_name(folder, false, host);
-    if (!monthly) name = "other";
+    if (repository->id == 0) name = "other";
     json_object_update_new(
         db_json(task, facts),
         json_pack("{s:o, s:o, s:o, s:o, s:I}", "folder",
@@ -168,6 +174,7 @@ int repository_record(const struct backup_folder *folder, const struct repositor
                   json_of_text(slice_str(host)), "cluster",
                   json_of_uint(client_cluster(task->client)), "repository",
                   json_of_uint(repository->id), "updated_ms", (json_int_t)env_wall_ms(task->env)));
+    if (repository->id != 0) json_object_set_new(facts, "keep", json_string(repository->keep));
     json_object_set_new(facts, "mount", json_of_text(folder_mount(folder)));
     if (host[0] != '\0') json_object_set_new(facts, "machine", json_of_uint(machine_number()));
     int err = record_write(task, RECORD_BACKUP_FOLDER, name, facts);
@@ -194,13 +201,13 @@ void repository_record_unused(struct task *task, const char *path)
 /* ---- comparing the two ---- */
 
 /* Set *record to the cluster's record of the folder, or to NULL. */
-static int find_record(const struct backup_folder *folder, const json_t **record)
+static int find_record(const struct backup_folder *folder, json_t **record)
 {
     char host[HOST_NAME_MAX + 1];
     const json_t *all = records_read(folder->link->task, HEALTH_STREAM, RECORD_BACKUP_FOLDER);
     /* A network mount that is missing looks like a local folder. */
-    const json_t *local = json_object_get(all, record_name(folder, false, host));
-    const json_t *mount = json_object_get(all, record_name(folder, true, host));
+    json_t *local = json_object_get(all, record_name(folder, false, host));
+    json_t *mount = json_object_get(all, record_name(folder, true, host));
     *record =
         health_number(mount, "updated_ms") > health_number(local, "updated_ms") ? mount : local;
     return all != NULL
@@ -209,17 +216,32 @@ static int find_record(const struct backup_folder *folder, const json_t **record
                           "cannot read the cluster's record of its backups: check `parley status`");
 }
 
-bool repository_is_recorded(const struct backup_folder *folder, const struct repository *repository)
+json_t *repository_recorded(const struct backup_folder *folder, const struct repository *repository)
 {
-    const json_t *record;
-    return find_record(folder, &record) == 0 &&
-           (uint64_t)health_number(record, "repository") == repository->id;
+    json_t *record;
+    bool found = find_record(folder, &record) == 0 &&
+                 (uint64_t)health_number(record, "repository") == repository->id;
+    return found ? record : NULL;
+}
+
+const char *repository_recorded_rules(struct task *task)
+{
+    json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
+    const json_t *newest = NULL;
+    const char *name;
+    json_object_foreach(all, name, record)
+    {
+        if (json_is_string(json_object_get(record, "keep")) &&
+            health_number(record, "updated_ms") > health_number(newest, "updated_ms"))
+            newest = record;
+    }
+    return json_string_value(json_object_get(newest, "keep"));
 }
 
 int repository_recall(const struct backup_folder *folder, struct repository *repository)
 {
     uint64_t cluster = client_cluster(folder->link->client), last_writer;
-    const json_t *record;
+    json_t *record;
     if (repository->id != 0) return 0;
     int rv = find_record(folder, &record);
     if (rv != 0 || health_number(record, "repository") == 0 ||
@@ -227,62 +249,72 @@ int repository_recall(const struct backup_folder *folder, struct repository *rep
         !slice_equal(json_member_slice(record, "mount"), folder_mount(folder)))
         return rv;
     rv = repository_last_writer(folder, &last_writer);
-    if (rv == 0 && (last_writer == 0 || last_writer == cluster))
-        repository->id = (uint64_t)health_number(record, "repository");
+    if (rv != 0 || (last_writer != 0 && last_writer != cluster)) return rv;
+    repository->id = (uint64_t)health_number(record, "repository");
+    repository->keep = task_copy(folder->link->task, json_member_slice(record, "keep")).data;
+    return 0;
+}
+
+int repository_problem(const struct backup_folder *folder, const struct repository *repository,
+                       bool is_empty, const char **problem)
+{
+    char time[DATE_TEXT_BYTES];
+    struct task *task = folder->link->task;
+    uint64_t cluster = client_cluster(folder->link->client);
+    json_t *record;
+    int rv = find_record(folder, &record);
+    uint64_t id = (uint64_t)health_number(record, "repository");
+    int64_t time_ms = health_number(record, "time_ms");
+    struct slice text = {0};
+    if (repository->generation > 0 && repository->id == 0)
+        text = task_format(task, "the identity of the repository %s is damaged", folder->path);
+    else if (repository->generation > 0 && repository->cluster != cluster)
+        text = task_format(task, "the repository %s belongs to another cluster (%016" PRIx64 ")",
+                           folder->path, repository->cluster);
+    else if (id != 0 && id != repository->id)
+        text = task_format(task, "the repository in %s is gone%s, so its disk may not be mounted",
+                           folder->path,
+                           repository->id != 0 ? ", and another one is in its place" : "");
+    else if (is_empty && repository->id == 0 && time_ms != 0 &&
+             (uint64_t)health_number(record, "cluster") == cluster)
+        text = task_format(task,
+                           "the backups in %s are gone, although one was made there at %s, so its "
+                           "disk may not be mounted",
+                           folder->path, date_text(time_ms, time));
+    *problem = text.data;
     return rv;
 }
 
-static int check_contents(const struct backup_folder *folder, enum repository_expect expect,
-                          int64_t time_ms)
+int repository_check(const struct backup_folder *folder, const struct repository *repository)
 {
-    char time[DATE_TEXT_BYTES];
-    struct backup_folder month = *folder;
-    struct series series;
-    int rv = series_list_all(folder, &series);
-    bool found = expect == REPOSITORY_A_MONTH && series.count > 0;
-    for (size_t i = series.count; rv == 0 && !found && i-- > 0;) {
-        struct backup_numbers numbers = {0};
-        folder_enter(&month, series.names[i]);
-        int err = backup_numbers(month.env, month.path, &numbers);
-        if (err != 0 && err != ERR_NOT_DIR) rv = folder_fail(&month, month.path, err);
-        found = numbers.list > 0;
-    }
-    free(series.names);
-    if (rv != 0 || found) return rv;
-    return cli_fail(EXIT_FAILED,
-                    "the backups in %s are gone, although one was made there at %s. Check that the "
-                    "right disk is mounted. To start again without them, run `parley backup` once "
-                    "with --monthly --new-folder",
-                    folder->path, date_text(time_ms, time));
+    const char *problem;
+    int rv = repository_problem(folder, repository, false, &problem);
+    return rv != 0 || problem == NULL
+               ? rv
+               : cli_fail(EXIT_FAILED,
+                          "%s. If this cluster should use the folder anyway, run `parley backup "
+                          "init` on this machine",
+                          problem);
 }
 
-int repository_check(const struct backup_folder *folder, const struct repository *repository,
-                     enum repository_expect expect)
+int repository_check_destination(const struct backup_folder *folder,
+                                 const struct repository *repository)
 {
-    uint64_t cluster = client_cluster(folder->link->client);
-    const json_t *record;
-    if (repository->generation > 0 && repository->id == 0)
+    struct series series = {0};
+    int rv = repository_check(folder, repository);
+    if (rv != 0 || repository->id != 0) return rv;
+    /* A restore from the parent would use a backup in such a folder. */
+    if (series_is_month(strrchr(folder->path, '/') + 1))
         return cli_fail(EXIT_FAILED,
-                        "the identity of the repository %s is damaged. If it belongs to this "
-                        "cluster, run " TAKE_OVER,
+                        "%s is named like a month of a repository: name the repository instead, or "
+                        "a folder for one-off backups",
                         folder->path);
-    if (repository->generation > 0 && repository->cluster != cluster)
-        return cli_fail(EXIT_FAILED,
-                        "the repository %s belongs to another cluster (%016" PRIx64
-                        "). If this cluster was restored from that one, run " TAKE_OVER,
-                        folder->path, repository->cluster);
-    int rv = find_record(folder, &record);
-    if (rv != 0) return rv;
-    uint64_t id = (uint64_t)health_number(record, "repository");
-    if (id != 0 && id != repository->id)
-        return cli_fail(EXIT_FAILED,
-                        "the repository in %s is gone%s. Check that the right disk is mounted. To "
-                        "continue without it, run " TAKE_OVER,
-                        folder->path,
-                        repository->id != 0 ? ", and another one is in its place" : "");
-    int64_t time_ms = health_number(record, "time_ms");
-    if (expect == REPOSITORY_ANYTHING || repository->id != 0 || time_ms == 0 ||
-        (uint64_t)health_number(record, "cluster") != cluster)
-        return 0;
-    return check_contents(folder, expect, time_ms);
+    rv = series_list_all(folder, &series);
+    free(series.names);
+    return rv != 0 || series.count == 0
+               ? rv
+               : cli_fail(EXIT_FAILED,
+                          "%s has monthly subfolders, but is not a repository yet: run `parley "
+                          "backup init %s`, which keeps its backups",
+                          folder->path, folder->path);
 }

@@ -22,7 +22,10 @@ void successor_record(struct cli_link *link, const char *place)
     struct repository repository;
     int rv = folder_find(&scheduled, link, NULL, &old);
     if (rv == 0) rv = repository_load(&old, &repository);
-    if (rv == 0 && repository.cluster == client_cluster(link->client)) {
+    /* Another machine may have left the same pointer. */
+    const char *known = NULL;
+    if (rv == 0) rv = successor_read(&old, &known);
+    if (rv == 0 && repository.cluster == client_cluster(link->client) && known == NULL) {
         /* The pointer has the current identity's number, so any later identity outranks it. */
         folder_file_path(path, dir_of(&old), repository.generation, SUFFIX);
         int err = backup_file_save(old.env, dir_of(&old), path, &old.named_key, slice_str(place));

@@ -5,15 +5,17 @@ PARLEY_SEED selects the sequence of damage.
 import contextlib
 import itertools
 import json
+import os
 import random
 import re
 import shutil
 import subprocess
 import time
 import unittest
+from unittest import mock
 
 from kit import (BUILD, DATA, HERE, PORT, SEED, SOAK, TESTED, WORK, User, at, checkpoint, cli, dev, dev_pid, lone_node,
-                 main, metric, minio, needs_minio, paused, until, watch)
+                 main, metric, minio, needs_minio, paused, until, watch, write_settings)
 
 dev().ok()
 STORE = f"http://127.0.0.1:{PORT + 9}"
@@ -184,10 +186,9 @@ class Damage(unittest.TestCase):
         backup(place)
         place.delete("00000001-001.rows")
         flip(place, "00000001-002.rows")
-        warnings = backup(place, "--quick").stderr
+        warnings = backup(place, build=TESTED).stderr
         self.assertIn("00000001-001.rows: not found", warnings)
-        self.assertNotIn("00000001-002.rows", warnings, "--quick checks only sizes")
-        self.assertRegex(backup(place, build=TESTED).stderr, r"00000001-002\.rows: .*damaged")
+        self.assertRegex(warnings, r"00000001-002\.rows: .*damaged")
         self.assertNotIn("warning", backup(place).stderr)
 
     def test_a_damaged_list_hides_no_other_backup(self):
@@ -278,16 +279,21 @@ class Damage(unittest.TestCase):
         self.assertNotIn("warning", backup(place).stderr, "an interrupted backup is continued")
 
     def test_the_metric_has_the_time_of_the_last_verified_backup(self):
+        (WORK / "etc").mkdir()
+        write_settings(WORK / "etc/parley.ini", nodes=at(1))
+        self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=str(WORK / "etc/parley.ini")))
         place = Folder("metric")
+        run("backup", "init", place.path, *HERE)
         first = later_backup(place)
         until(lambda: verified_time() == first)
-        second = later_backup(place, "--quick")
-        flip(place, "00000001-001.rows")
-        failed = run("backup", "verify", place.path, "--record", *HERE, code=1)
-        self.assertIn("`parley backup` without --quick", failed.stderr)
+        place.words = []  # A scheduled backup checks only the sizes of the earlier files.
+        (name,) = (name for name in place.names() if name.endswith("00000001-001.rows"))
+        flip(place, name)
+        second = later_backup(place)
+        self.assertIn("back up again", run("backup", "verify", *HERE, code=1).stderr)
         self.assertEqual(verified_time(), first)
-        flip(place, "00000001-001.rows")
-        run("backup", "verify", place.path, "--record", *HERE, build=TESTED)
+        flip(place, name)
+        run("backup", "verify", *HERE, build=TESTED)
         until(lambda: verified_time() == second)
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from kit import StrictS3, at, cli, clock_at, main, overwrite, until
 from with_buckets import CHAT, WithBuckets
 
-KEY, OBJECTS = ["--key", "secret"], ["--objects", "."]
+KEY = ["--key", "secret"]
 
 
 def copies():
@@ -15,8 +15,21 @@ def copies():
 
 
 class Objects(WithBuckets):
+    def setUp(self):
+        super().setUp()
+        self.init_repository("backups", *KEY)
+        for name in "logd.ini", "chatd.ini":
+            Path("etc", name).symlink_to(f"../{name}")
+
     def back_up(self, *more):
-        return self.parley("backup", "backups", "--monthly", *KEY, *OBJECTS, *more)
+        return self.parley("backup", *more)
+
+    def back_up_elsewhere(self, folder="backups", env=os.environ):
+        """Back up on a machine that lacks the buckets' settings."""
+        return cli("backup", folder, *KEY, env={**env, "PARLEY_CONFIG": os.devnull}).ok()
+
+    def end_month(self):
+        max(Path("backups").glob("2*")).rename(f"backups/2001-{len(list(Path('backups').glob('2001*'))) + 1:02}")
 
     def counts(self, *more):
         """Back up, and return how many objects the backup has, and how many it copied."""
@@ -24,17 +37,17 @@ class Objects(WithBuckets):
         return result["objects"], result["objects_copied"]
 
     def verify(self, *more):
-        return self.parley("backup", "verify", "backups", *KEY, *more)
+        return self.parley("backup", "verify", *more)
 
     def forget(self, folder="backups"):
-        result = self.parley("backup", "forget", "--yes", folder, *KEY, "--keep-last", 1, "--json")
+        result = self.parley("backup", "forget", "--yes", folder, *KEY, "--keep", "last=1", "--json")
         return result.ok().json["objects_deleted"]
 
     def test_a_sweep_spares_what_the_oldest_backup_needs(self) -> None:
         sweep = "cold", "sweep", "--cold-bucket-login", "login", "--after"
-        os.mkdir("backups")
-        cli("backup", "backups/2001-01", *KEY, env=clock_at("-70d")).ok()
-        cli("backup", "backups", "--monthly", *KEY).ok()
+        self.back_up_elsewhere(env=clock_at("-70d"))
+        self.end_month()
+        self.back_up_elsewhere()
         self.parley(*sweep, "60d").want("too short", 1, "the oldest backup in")
         self.parley(*sweep, "80d").ok()
 
@@ -43,7 +56,7 @@ class Objects(WithBuckets):
         self.back_up().ok()
         for count in 2, 3:
             self.attach(b"left out" * count)
-            self.parley("backup", "backups", "--monthly", "--quick", *KEY).want("backup", 0, f"out {count} uploads")
+            self.back_up_elsewhere().want("backup", 0, f"out {count} uploads")
         self.forget()
         self.assertEqual(len(list(Path("backups").glob("*/*.omitted"))), 1)
         for result in self.verify(), self.parley("status"), self.restore("backups", *KEY, "--salvage"):
@@ -57,11 +70,11 @@ class Objects(WithBuckets):
         self.alice.send(chat, "by Alice", media=[{"id": removed}])
         ana.send(chat, "by Ana", media=[{"id": removed}, {"id": kept}])
         self.back_up().ok()
-        cli("backup", "without-objects").ok()
+        self.back_up_elsewhere("without-objects")
         cli("chat", "delete", "--now", "--yes", chat).ok()
         # It collects garbage at once.
         self.assertEqual(cli("user", "erase", "--yes", "u/alice", "--json").json["files"], 1)
-        self.parley("chat", "restore", "without-objects", chat, "--cold-bucket-login", "login").want(
+        self.parley("chat", "restore", "without-objects", chat, *KEY).want(
             "a file is gone", 1, "0 events of cold history and 1 file")
         self.cold.objects.clear()
         copy = self.parley("chat", "restore", "backups", chat, *KEY, "--json").ok().json["c"]
@@ -77,18 +90,19 @@ class Objects(WithBuckets):
         deleted = self.attach(b"deleted")
         self.attach(b"erased", self.cluster.user("bob"), "d/bob/bob")
         place = ["s3://safe/a", "--s3-endpoint", StrictS3(self.addCleanup).url, "--s3-login", "login", *KEY]
-        self.assertEqual(self.parley("backup", *place, "--monthly", *OBJECTS, "--json").ok().json["objects"], 5)
+        self.init_repository(*place)
+        self.assertEqual(self.counts(), (5, 5))
         for seq in deleted, self.alice.send(CHAT, "later", media=[{"id": draft}]):
             self.alice.send(CHAT, k="del", re=seq)
         ana.send(chat, k="del", re=messages[0]["s"])
         cli("user", "erase", "--yes", "bob").ok()
-        cli("backup", "revocations", *place, "--monthly").ok()
+        cli("backup", "revocations").ok()
 
         self.stop()
         self.cluster.wipe(1)
         self.new_buckets()
         self.cluster.start(1)
-        restore = ["restore", *place, *OBJECTS, "--nodes", at(1), "--json"]
+        restore = ["restore", *place, "--nodes", at(1), "--json"]
         self.files.intercept = lambda request: StrictS3.error(403, "AccessDenied") if request.method == "PUT" else None
         self.parley(*restore).want("a read-only login", 1, "bucket for uploads", "AccessDenied")
         self.files.intercept = lambda request: None
@@ -100,7 +114,8 @@ class Objects(WithBuckets):
         events = ana.events(chat)
         self.assertEqual([event for event in events if event["k"] == "msg" and "b" in event], messages[1:])
         self.assertEqual(events[-1]["k"], "del", "the restore could read the message that it deleted")
-        self.parley("backup", *place, "--monthly", *OBJECTS).ok()
+        self.init_repository(*place)
+        self.back_up().ok()
 
     def test_lost_and_damaged_objects_of_a_running_cluster_are_put_back(self):
         self.make_cold_history()
@@ -110,18 +125,17 @@ class Objects(WithBuckets):
         deleted = self.attach(b"deleted")
         self.back_up().ok()
         self.alice.send(CHAT, k="del", re=deleted)
-        repair = ["backup", "restore-objects", "backups", *OBJECTS]
-        self.parley(*repair).want("no key", 1, "--key")
+        repair = ["backup", "restore-objects"]
         self.cold.objects, self.files.objects = {}, {}
-        self.parley(*repair, *KEY, "--quick").want("emptied buckets", 0, "restored 3 ")
+        self.parley(*repair).want("emptied buckets", 0, "restored 3 ")
         for store in self.cold, self.files:
             store.objects = {key: content[::-1] for key, content in store.objects.items()}
-        self.parley(*repair, *KEY).want("damaged objects", 0, "restored 3 ")
+        self.parley(*repair).want("damaged objects", 0, "restored 3 ")
         self.assertEqual((self.cold.objects, self.files.objects), before)
         cli("audit").want("the audit log", 0, "restored lost S3 objects from a backup")
         self.files.objects = {}
         overwrite(next(copy for copy in copies() if copy.stem in before[1]), 70, b"rust")
-        self.parley(*repair, *KEY).want("a damaged copy", 1, "restored 1 ", CHAT)
+        self.parley(*repair).want("a damaged copy", 1, "restored 1 ", CHAT)
 
     def test_each_object_is_copied_once_and_repaired_after_damage(self):
         self.attach(b"a secret")
@@ -129,15 +143,16 @@ class Objects(WithBuckets):
         self.assertEqual(self.counts(), (2, 2))
         self.make_cold_history()
         self.alice.send(CHAT, "a file", media=[{"id": late}])
-        self.assertEqual([self.counts("--quick"), self.counts("--quick"), self.counts("--new-folder")],
-                         [(3, 1), (3, 0), (3, 0)])
+        self.assertEqual([self.counts(), self.counts()], [(3, 1), (3, 0)])
+        self.end_month()
+        self.assertEqual(self.counts(), (3, 0))
         self.assertEqual([b"secret" in copy.read_bytes() for copy in copies()], [False] * 3)
         swapped, damaged, missing = copies()
         shutil.copy(damaged, swapped)
         overwrite(damaged, 70, b"rust")
         missing.unlink()
-        self.verify("--record").want("the nightly check", 1, swapped, damaged, missing)
-        self.assertEqual(self.counts("--quick"), (3, 3))
+        self.verify().want("the nightly check", 1, swapped, damaged, missing)
+        self.assertEqual(self.counts(), (3, 3))
         self.verify().want("after the repair", 0, "3 S3 objects")
         self.assertEqual(self.conditions(), set())
 
@@ -147,16 +162,16 @@ class Objects(WithBuckets):
         intact = dict(self.cold.objects)
         for store in self.cold, self.files:
             store.objects = {key: content[::-1] for key, content in store.objects.items()}
-        self.back_up("--quick").want("damaged objects", 1, "lacks 2 objects", "backup 1 was saved",
+        self.back_up().want("damaged objects", 1, "lacks 2 objects", "backup 1 was saved",
                                      f'"file" in {CHAT}')
         self.assertEqual(copies(), [])
         self.verify().want("an incomplete backup", 1, "S3 objects", "lost them too")
         self.cold.objects = intact
         os.rename("chatd.ini", "elsewhere")
-        self.back_up("--quick").want("no settings", 1, "chatd.ini has no `s3`")
+        self.back_up().want("no settings", 1, "chatd.ini has no `s3`")
         os.rename("elsewhere", "chatd.ini")
         self.alice.send(CHAT, k="del", re=seq)
-        self.assertEqual(self.counts("--quick"), (1, 0))
+        self.assertEqual(self.counts(), (1, 0))
         self.verify().ok()
 
     def test_forget_frees_only_what_no_month_needs(self):
@@ -166,13 +181,13 @@ class Objects(WithBuckets):
         shutil.copytree(month, "backups/2001-01.keep")
         Path("backups/2001-02.tar").touch()
         cli("user", "erase", "--yes", "bob").ok()
-        self.assertEqual(self.counts("--quick"), (1, 0))
-        cli("backup", month, *KEY).ok()  # One backup without --objects does not free them all.
+        self.assertEqual(self.counts(), (1, 0))
+        self.back_up_elsewhere()  # One backup without objects does not free them all.
         self.assertEqual([self.forget(), self.forget(month + "/")], [0, 0])
         overwrite("backups/2001-01.keep/00000001.objects", 70, b"rust")
         self.assertEqual(self.forget(), 0)
         shutil.rmtree("backups/2001-01.keep")
-        self.assertEqual((self.forget(), self.counts()), (1, (1, 0)))
+        self.assertEqual((self.forget(), self.counts("backups")), (1, (1, 0)))
 
     def test_a_missing_inventory_is_damage_and_frees_no_copies(self):
         self.attach(b"kept")
@@ -181,16 +196,18 @@ class Objects(WithBuckets):
         inventory.rename(f"{inventory}.new")  # As if it had not been written to its end.
         self.assertEqual(self.forget(), 0)
         self.verify().want("a missing inventory", 1, inventory, "cannot restore all its S3 objects")
-        cli("backup", month, *KEY).ok()
-        self.verify().want("a backup without --objects", 0)
-        self.assertEqual((self.counts("--new-folder"), self.forget(), month.exists()), ((1, 0), 0, False))
+        self.back_up_elsewhere()
+        self.verify().want("a backup without objects", 0)
+        self.end_month()
+        self.assertEqual((self.counts(), self.forget(), Path("backups/2001-01").exists()), ((1, 0), 0, False))
 
     def test_a_restore_uses_the_copies_of_another_month(self):
         self.attach(b"kept")
         self.back_up().ok()
-        cli("backup", "backups", "--monthly", "--new-folder", *KEY).ok()
+        self.end_month()
+        self.back_up_elsewhere()
         self.files.objects = {}
-        self.restore("backups", *KEY, *OBJECTS)
+        self.restore("backups", *KEY)
         self.assertEqual(list(self.files.objects.values()), [b"kept"])
 
     def test_a_recovery_puts_objects_back(self):
@@ -202,9 +219,7 @@ class Objects(WithBuckets):
         os.rename(self.cluster.folder(1), "survivor")
         self.files.objects = {}
         self.cluster.start(1)
-        recover = ["cluster", "recover", "survivor", *OBJECTS, "--nodes", at(1)]
-        self.parley(*recover).want("no backup", 2, "--objects requires --backup")
-        self.parley(*recover, "--backup", "backups", *KEY).ok()
+        self.parley("cluster", "recover", "survivor", "--nodes", at(1)).ok()
         self.assertEqual(list(self.files.objects.values()), [b"kept"])
 
     def test_an_interrupted_backup_keeps_its_copies(self):
@@ -213,7 +228,7 @@ class Objects(WithBuckets):
             self.attach(content)
         self.files.intercept = lambda request: StrictS3.error(503, "SlowDown") \
             if request.key == max(self.files.objects) else None
-        backup = self.cluster.spawn("backup", self.tested / "parley", "backup", "backups", "--monthly", *KEY, *OBJECTS)
+        backup = self.cluster.spawn("backup", self.tested / "parley", "backup")
         until(lambda: [copy.suffix for copy in copies()] == [".upload", ".new"])
         self.assertEqual(self.forget(), 0)
         backup.kill()

@@ -26,7 +26,7 @@ class Folder(Machine, MonthlyCase):
         self.set_up_repository(at(1), backs_up=False)
 
     def test_old_backups_expire_whichever_machine_survives(self):
-        self.set_intervals(every=2, verify_every=3)
+        self.set_intervals(backup=2, verify=3)
         writers = [self.start_writer(f"writer-{number}") for number in range(2)]
         until(lambda: backups() and backups()[0] > 1, "the first backup has expired")
         lost = until(lambda: next((writer for writer in writers if "deleted" in writer.out), None))
@@ -39,12 +39,16 @@ class Folder(Machine, MonthlyCase):
         self.restore()
         self.assertEqual(self.texts(CHAT), ["first", "second"])
 
-    def test_the_service_turns_a_folder_of_the_old_timers_into_a_repository(self):
+    def test_the_service_converts_the_folder_and_the_settings_of_the_old_timers(self):
+        cli("backup", "old").ok()
+        os.mkdir("monthly")
+        os.rename("old", time.strftime("monthly/%Y-%m", time.gmtime()))
+        os.remove("etc/recovery.json")
         Path("etc/backup.env").write_text(f"PARLEY_BACKUP_DIR={os.path.abspath('monthly')}\n")
-        cli("backup", "monthly", "--monthly").ok()
-        cli("backup", "monthly").ok()
         self.start_writer().says("is the repository of", "all backups are kept", "continuing backup")
+        os.remove("etc/backup.env")
         self.store("second")
+        self.assertEqual(len(cli("backup", "list", "--json").ok().json), 2)
 
     def test_the_verification_is_followed_by_a_drill_whose_result_status_shows(self):
         def restored_ms():
@@ -52,7 +56,7 @@ class Folder(Machine, MonthlyCase):
 
         cli("backup").ok()
         self.assertEqual(restored_ms(), [None])
-        self.set_intervals(verify_every=2)
+        self.set_intervals(verify=2)
         writer = self.start_writer()
         until(lambda: all(restored_ms()))
         self.assertIn("1 chat and 0 files", writer.out)
@@ -63,7 +67,7 @@ class Folder(Machine, MonthlyCase):
         for _ in range(2):
             cli("backup").ok()
         overwrite(max(Path("backups").glob("*/00000001-*.rows"), key=lambda path: path.stat().st_size), 100, b"rust")
-        self.set_intervals(verify_every=2)
+        self.set_intervals(verify=2)
         writer = self.start_writer()
         until(lambda: writer.out.count("cannot be restored completely") > 1)
         watch("status", "--json").says('"backup_damaged"')
@@ -72,7 +76,7 @@ class Folder(Machine, MonthlyCase):
         until(lambda: backups() == [3])
 
     def test_an_earlier_restore_point_keeps_later_deletions(self):
-        self.set_intervals(revocations_every=1)
+        self.set_intervals(revocations=1)
         writer = self.start_writer()
         self.store("second")
         second = int(time.time())
@@ -98,7 +102,7 @@ class Folder(Machine, MonthlyCase):
         self.assertEqual(self.texts(CHAT), ["first", "second", "third"])
 
     def test_the_service_stops_writing_when_another_cluster_takes_over(self):
-        self.set_intervals(revocations_every=1)
+        self.set_intervals(revocations=1)
         writer = self.start_writer()
         self.store("second")
         self.cluster.start(2)
@@ -107,7 +111,7 @@ class Folder(Machine, MonthlyCase):
         write_settings(Path("new/parley.ini"), nodes=at(2))
         new = {**os.environ, "PARLEY_CONFIG": os.path.abspath("new/parley.ini"), "PARLEY_NODES": at(2)}
         with paused(writer.pid):
-            cli("backup", "init", "--take-over", env=new).ok()
+            cli("backup", "init", "--yes", env=new).ok()
         self.alice.send(CHAT, "third")
         until(lambda: writer.out.count("belongs to another cluster") > 1)
         before = segments()
@@ -129,8 +133,8 @@ class Folder(Machine, MonthlyCase):
             on(host, "init", "backups").ok()
             on(host).ok()
         overwrite(max(Path("b").glob("*/00000001-*.rows"), key=lambda path: path.stat().st_size), 100, b"rust")
-        on("b", "verify", "--record").want("damage", 1)
-        on("a", "verify", "--record").ok()
+        on("b", "verify").want("damage", 1)
+        on("a", "verify").ok()
         on("a").ok()
         self.assertIn("backup_damaged", self.conditions())
         on("b").ok()
@@ -184,7 +188,7 @@ class Bucket(InBucket):
     def test_a_refused_deletion_is_reported_until_it_succeeds(self):
         cli("backup").ok()
         self.safe.intercept = lambda one: self.safe.error(403, "AccessDenied") if one.method == "DELETE" else None
-        self.set_intervals(verify_every=3)
+        self.set_intervals(verify=3)
         self.start_writer()
         watch("status").says("job backup-forget failed").want("the cause", 0, "AccessDenied")
         self.safe.intercept = lambda request: None
@@ -223,12 +227,12 @@ class Bucket(InBucket):
 
         connections, own = set(), []
         self.safe.intercept = record
-        self.set_intervals(revocations_every=1)
+        self.set_intervals(revocations=1)
         self.start_writer()
         doomed = self.alice.send(CHAT, "doomed")
         revocations = cost_of(lambda: self.alice.send(CHAT, k="del", re=doomed))
         hourly = cost_of(lambda: cli("backup").ok())
-        daily = cost_of(lambda: [cli("backup", *job).ok() for job in (["verify", "--record"], ["forget", "--yes"])])
+        daily = cost_of(lambda: [cli("backup", *job).ok() for job in (["verify"], ["forget", "--yes"])])
         self.assertEqual(cost_of(lambda: cli("job", "report", "housekeeping", "--every", 60, "--advice", "No").ok()), 0)
 
         # The writer stores a segment every second instead of every five, so a day takes 17,280 seconds.
@@ -256,7 +260,7 @@ class Bucket(InBucket):
 
         # With another address for the bucket, the processes do not share the local lock.
         shutil.copytree("etc", "other")
-        settings = Path("other/backup.env")
+        settings = Path("other/recovery.json")
         settings.write_text(settings.read_text().replace("//127.0.0.1:", "//localhost:"))
         other = [*as_host("other"), "env", f"PARLEY_CONFIG={os.path.abspath('other/parley.ini')}",
                  self.tested / "parley", "backup"]

@@ -100,7 +100,7 @@ class Folder(Machine, MonthlyCase):
         self.store("one", "two")
         self.writer.kill()
         shutil.rmtree("backups/repository")
-        self.parley("backup", "init", "--take-over").ok()
+        self.parley("backup", "init", "--yes").ok()
         self.parley("backup").ok()
 
     def roll_back(self, backup_is_first):
@@ -131,7 +131,8 @@ class Folder(Machine, MonthlyCase):
 
     def test_a_rollback_can_be_accepted(self):
         self.roll_back(backup_is_first=True)
-        self.parley("backup", "--monthly", "--new-folder").ok()
+        self.parley("backup", "--full").want("it asks first", 2, "later changes", "--yes")
+        self.parley("backup", "--full", "--yes").ok()
         self.store("afterward")
         self.assertNotIn("rolled_back", self.conditions())
         self.restore()
@@ -178,7 +179,9 @@ class Bucket(InBucket):
         self.writer.kill()
         self.assertEqual(self.parley("backup", "forget", "--yes", "--json").ok().json["objects_deleted"], 0)
         self.new_buckets()
-        result = self.restore("--objects", ".", "--json").json
+        for daemon in "logd", "chatd":
+            shutil.copy(f"{daemon}.ini", "etc")
+        result = self.restore("--json").json
         self.assertEqual((result["objects_restored"], result["objects_lost"]), (2, 0))
         self.assertEqual(self.alice.download(CHAT, file), b"after the backup")
         self.assertEqual([event for event in ana.events(chat) if event["k"] == "msg"], messages)

@@ -27,12 +27,14 @@ class Copies(OneNodeCase):
         write_settings(Path("etc/parley.ini"), nodes=at(1))
         machine = {**os.environ, "PARLEY_CONFIG": os.path.abspath("etc/parley.ini")}
         cli("backup", "init", "first", env=machine).ok()
-        cli("backup", "second", env=machine).want("the saved key", 0, "backup.key")
+        cli("backup", "second", env=machine).want("the saved key", 0, "recovery.json")
         self.assertFalse(has_text("second"))
         cli("backup", "verify", "second", env=machine).ok()
 
     def test_a_restore_and_a_recovery_refuse_a_node_without_a_key(self):
-        cli("backup", "backups", "--monthly", *self.key).ok()
+        self.init_repository("backups", *self.key)
+        cli("backup").ok()
+        os.environ["PARLEY_CONFIG"] = os.devnull
         self.stop()
         os.rename(self.cluster.folder(1), "survivor")
         self.cluster.start(1)
@@ -54,7 +56,7 @@ class Copies(OneNodeCase):
         self.assertFalse(has_text("dev") or list(Path("dev").glob("*.key")))
         self.parley("dev", "--stop", "--dir", "dev").ok()
         self.assertFalse(Path("dev").exists())
-        self.parley(*drill, "--stop").want("only a check", 0, "1 chat")
+        self.parley(*drill, "--dry-run").want("only a check", 0, "1 chat")
         self.assertFalse(Path("dev").exists())
 
     def test_the_temporary_file_of_a_chat_restore_is_encrypted(self):

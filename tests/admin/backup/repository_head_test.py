@@ -34,7 +34,7 @@ class Folder(Machine, MonthlyCase):
             self.parley("restore", month, "--nodes", at(2)).want("a busy one", 1, "has just written")
         self.parley("restore", "--dry-run").ok()
         self.cluster.init(at(2), "--partitions", 1)
-        cli("backup", "init", "--take-over", env=on_machine_of(2)).want("an unrelated cluster", 1, ALIVE)
+        cli("backup", "init", "--yes", env=on_machine_of(2)).want("an unrelated cluster", 1, ALIVE)
         self.store("still backed up")
         self.assertLessEqual(len(os.listdir("backups/head")), 2)
 
@@ -51,7 +51,7 @@ class Folder(Machine, MonthlyCase):
         cli("backup", env=on_machine_of(2)).ok()
         self.start()
         self.alice.send(CHAT, "only in the old cluster")
-        self.parley("backup", "init", "--take-over").want("ownership only moves forward", 1, "new repository")
+        self.parley("backup", "init", "--yes").want("ownership only moves forward", 1, "new repository")
         before = segments()
         self.start_writer("returned").says("has replaced this one", "lacks what they accepted after 2")
         watch("status").want("its node stops", 10, "was superseded", "writes that the new cluster lacks")
@@ -80,13 +80,13 @@ class Folder(Machine, MonthlyCase):
         (marker,) = Path("backups/repository").glob("*.superseded")
         marker.unlink()
         self.start()
-        self.start_writer("returned").says("belongs to another cluster", "--take-over")
-        self.parley("backup", "init", "--take-over").ok()
+        self.start_writer("returned").says("belongs to another cluster", "parley backup init")
+        self.parley("backup", "init", "--yes").ok()
         self.alice.send(CHAT, "still running")
 
     def test_repeating_init_does_not_interrupt_the_backup(self):
         before = cli("status", "--json").json["backups"][0]["time_ms"]
-        self.parley("backup", "init", "--take-over").ok()
+        self.parley("backup", "init", "--yes").ok()
         self.assertEqual([backup["time_ms"] for backup in cli("status", "--json").json["backups"]], [before])
         self.store("later")
 

@@ -1,4 +1,5 @@
-"""Who owns a backup folder, what backup.env may contain, and when erased data leaves the backups."""
+"""Who owns a backup folder, how it is configured, and when erased data leaves the backups."""
+import json
 import os
 import shutil
 import time
@@ -31,20 +32,19 @@ class Repository(MonthlyCase):
         return ["--nodes", at(2)]
 
     def test_init_is_the_only_command_that_needs_options(self) -> None:
-        ENV.write_text(f"# Ours.\nTZ=UTC\nPARLEY_BACKUP_OPTIONS=--nodes {at(1)}")
-        self.parley("backup", "init", "a #b").want("a comment", 2, "'#'")
-        self.parley("backup", "init", "backups", "--keep-last", 1).ok()
-        self.assertRegex(ENV.read_text(), "(?s)^# Ours.\nTZ=UTC\n.*backup.key --nodes")
+        for option, value in ("--keep", "daily=x"), ("--keep", 30), ("--keep", "dayly=3"), ("--every", "1h"):
+            self.parley("backup", "init", "backups", option, value).want(option, 2, f"{option} {value}: expected")
+        self.parley("backup", "init", "backups", "--keep", "Last=1, ").ok()
         self.assertEqual(Path("etc/backup.key").stat().st_mode & 0o777, 0o600)
         for words in ["backups"], ["settings", "backups", "out"], [], ["revocations", "backups"], ["verify"]:
             self.parley("backup", *words).ok()
         self.assertTrue(Path("out/logd.ini").exists() and list(Path("backups").glob("*/00000001.objects")))
         self.parley("backup", "forget", "--yes").want("the saved rule", 0, "deleted 1")
         self.assertEqual(len(self.parley("backup", "list").ok().stdout.splitlines()), 1)
-        for words in ["--no-objects"], ["backups"]:
-            self.parley("backup", "init", *words).want("declined", 0, "objects: left out", "--keep-last 1")
+        for words in [], ["backups"], ["etc/recovery.json"]:
+            self.parley("backup", "init", *words).want("a repeat", 0, "retention: last=1\n")
 
-        for words in *WRITERS, ["backup", "forget", "--yes"], ["backup", "init", "--take-over"]:
+        for words in *WRITERS, ["backup", "forget", "--yes"], ["backup", "init", "--yes"]:
             self.parley(*words, "--key", self.cluster.secret).want("another key", 1, "--key does not match")
         overwrite(max(Path("backups/repository").iterdir()), 70, b"rust")
         self.parley("backup", "revocations").want("the identity", 1, "is damaged")
@@ -52,26 +52,30 @@ class Repository(MonthlyCase):
         shutil.rmtree("backups")
         self.parley("backup", "backups").want("no copy without the key", 1, "is gone")
         self.parley("backup").want("it is filled again", 0, "filling it again", "backup 1 contains")
-        self.parley("backup", "init").want("with its rules", 0, "--keep-last 1")
+        self.parley("backup", "init").want("with its rules", 0, "last=1")
 
     def test_a_folder_that_is_only_unmounted_is_not_filled_again(self) -> None:
         os.mkdir("backups")
         run("unshare", "--map-root-user", "--mount", "sh", "-c",
             'mount -t tmpfs none backups && "$0" backup init backups && "$0" backup', self.tested / "parley").ok()
         self.refused("is gone")
-        self.parley("backup", "init").want("a missing mount", 1, "is gone")
+        self.parley("backup", "init").want("a missing mount", 1, "is gone", "--yes")
         self.assertEqual(os.listdir("backups"), [])
-        self.parley("backup", "init", "--take-over").ok()
+        self.parley("backup", "init", "--yes").ok()
         self.parley("backup").ok()
 
-    def test_a_restored_cluster_adds_no_plain_copy_to_an_encrypted_folder(self) -> None:
-        place = "backups", "--monthly"
-        cli("backup", *place, "--key", self.cluster.secret).ok()
-        self.restore("backups", "--key", self.cluster.secret)
-        self.parley("backup", *place).want("no key", 1, "the file is encrypted")
-        self.parley("backup", *place, "--key", self.cluster.secret).ok()
-        self.parley("backup", *place).want("no key again", 1, "the file is encrypted")
-        self.parley("backup", "verify", "backups", "--key", self.cluster.secret).ok()
+    def test_a_folder_of_the_old_timers_must_become_a_repository_first(self) -> None:
+        key = "--key", self.cluster.secret
+        cli("backup", "old", *key).ok()
+        os.mkdir("backups")
+        os.rename("old", "backups/2001-01")
+        self.refused("parley backup init", "backups")
+        self.refused("named like a month", "backups/2001-02")
+        self.parley("backup", "backups", "--monthly").want("a script", 2, "removed --monthly", "backup continuous")
+        self.parley("backup", "init", "backups").want("no key", 1, "the file is encrypted")
+        self.parley("backup", "init", "backups", *key).want("its backups stay", 0, "all backups are kept")
+        self.parley("backup").ok()
+        self.assertEqual(len(cli("backup", "list", "--json").ok().json), 2)
 
     def test_until_refuses_local_time_that_is_ahead_of_utc(self) -> None:
         cli("backup", "backups").ok()
@@ -112,7 +116,7 @@ class Repository(MonthlyCase):
 
     def test_a_new_key_goes_with_a_new_repository(self) -> None:
         key = Path("etc/backup.key")
-        cli("backup", "init", "old", "--keep-monthly", 12).ok()
+        cli("backup", "init", "old", "--keep", "monthly=12").ok()
         seq = self.alice.send(CHAT, "deleted later")
         self.alice.send(CHAT, "kept")
         cli("backup").ok()
@@ -121,7 +125,7 @@ class Repository(MonthlyCase):
         self.parley("backup", "init", "old", "--new-key").want("the same folder", 1, "empty folder")
         self.parley("backup", "init", "etc/logd.ini/new", "--new-key").want("an unusable folder", 1)
         self.assertEqual(key.read_text(), first)
-        self.parley("backup", "init", "backups", "--new-key").want("the change", 0, "--keep-monthly 12", "delete ")
+        self.parley("backup", "init", "backups", "--new-key").want("the change", 0, "monthly=12", "delete ")
         (old_key,) = Path("etc").glob("backup.key.*")
         self.assertEqual((old_key.read_text(), key.stat().st_mode & 0o777), (first, 0o600))
         self.parley("backup", "init", "backups", "--new-key").want("a repeat", 1, "empty folder")
@@ -132,13 +136,15 @@ class Repository(MonthlyCase):
         elsewhere = {**os.environ, "PARLEY_CONFIG": os.devnull}
         plan = "restore", "old", "--key", old_key, "--dry-run"
         cli(*plan, env=elsewhere).want("the new key is missing", 1, "have moved", "--revocations")
-        for newer in ["etc/recovery.json"], ["backups", "--revocations-key", key]:
-            self.assertEqual(cli(*plan, "--json", "--revocations", *newer, env=elsewhere).ok().json["revocations_ms"],
+        (old_file,) = Path("etc").glob("recovery.json.*")
+        self.parley("backup", "verify", old_file).want("the old recovery file", 0, "intact")
+        for newer, env in ("etc/recovery.json", elsewhere), ("backups", os.environ):
+            self.assertEqual(cli(*plan, "--json", "--revocations", newer, env=env).ok().json["revocations_ms"],
                              cli(*plan, "--json").ok().json["revocations_ms"])
         self.restore("old", "--key", old_key)
         self.assertEqual(self.texts(CHAT), ["kept"])
         self.assertIn("have moved", cli(*plan).ok().out, "the restore leaves the pointer in force")
-        cli("backup", "init", "--take-over").ok()
+        cli("backup", "init", "--yes").ok()
         cli("backup").ok()
         cli("backup", "verify").ok()
         cli("backup", "verify", "backups", "--key", old_key).want("the old key", 1, "--key does not match")
@@ -177,109 +183,99 @@ class Repository(MonthlyCase):
         self.restore("saved.txt")
         self.assertEqual(self.texts(CHAT), ["saved"])
 
-    def test_a_machine_with_outdated_rules_deletes_nothing_early(self) -> None:
-        cli("backup", "init", "backups", "--keep-last", 1).ok()
-        outdated = ENV.read_text()
-        cli("backup", "init", "--keep-last", 9).ok()
-        ENV.write_text(outdated)
+    def on_second_machine(self) -> dict[str, str]:
+        os.mkdir("second")
+        write_settings(Path("second/parley.ini"), nodes=at(1))
+        return {**os.environ, "PARLEY_CONFIG": os.path.abspath("second/parley.ini")}
+
+    def test_a_second_machine_needs_only_the_recovery_file_and_follows_the_repositorys_rules(self) -> None:
+        second = self.on_second_machine()
+        cli("backup", "init", "backups", "--keep", "last=1", "--every", 600).ok()
+        cli("backup", "init", "etc/recovery.json", env=second).want("no options", 0, "last=1")
+        self.assertEqual(Path("second/recovery.json").read_text(), Path("etc/recovery.json").read_text())
+        cli("backup", "init", "--keep", "last=9").ok()
         for _ in range(3):
-            cli("backup").ok()
-        self.parley("backup", "forget", "--yes").want("the repository's rule", 0, "kept 3")
-        self.parley("backup", "init").want("setup adopts it", 0, "retention: --keep-last 9")
-        self.parley("backup", "init", "--keep-last", 2).ok()
-        self.parley("backup", "forget", "--yes").want("an explicit change", 0, "kept 2")
+            cli("backup", env=second).ok()
+        cli("backup", "forget", "--yes", env=second).want("the new rule", 0, "kept 3")
+        cli("backup", "init", "--keep", "all", env=second).want("no rule", 0, "all backups are kept")
+        self.assertIn("has no rules", cli("status").out)
+        self.parley("backup", "forget", "--yes").want("nothing expires", 2, "keeps all backups")
+
+    def test_each_machine_points_its_own_folder_to_the_new_repository(self) -> None:
+        second = self.on_second_machine()
+        cli("backup", "init", "own-1").ok()
+        cli("backup", "init", "own-2", "--key", "etc/backup.key", env=second).ok()
+        cli("backup", env=second).ok()
+        cli("backup", "init", "backups").ok()
+        cli("backup", "init", "etc/recovery.json", env=second).ok()
+        cli("backup").ok()
+        cli("restore", "own-2", "--dry-run", env=second).want("its successor", 0, "have moved")
+
+    def test_a_renewed_login_is_used_but_no_file_that_another_machine_names(self) -> None:
+        store = StrictS3(self.addCleanup, secret="word")
+        Path("login").write_text("parley:word\n")
+        cli("backup", "init", "s3://safe/a", "--s3-endpoint", store.url, "--s3-login", "login").ok()
+        Path("login").write_text("parley:another\n")
+        self.parley("backup").want("it reads the file again", 1, "Signature")
+        second = self.on_second_machine()
+        cli("backup", "init", "etc/recovery.json", env=second).want("it uses the copy", 0)
+        self.assertNotIn("s3-login", json.loads(Path("second/recovery.json").read_text()))
+        cli("backup", env=second).ok()
+
+    def test_a_damaged_recovery_file_is_named_and_its_copy_repairs_it(self) -> None:
+        cli("backup", "init", "backups").ok()
+        shutil.copy("etc/recovery.json", "copy")
+        os.truncate("etc/recovery.json", 40)
+        for words in *WRITERS, ["backup", "init"], ["backup", "verify"]:
+            self.parley(*words).want("the cause", 1, "recovery.json is damaged")
+        cli("backup", "init", "copy").ok()
+        cli("backup").ok()
 
     def test_the_rate_is_saved_for_every_scheduler(self) -> None:
         self.parley("backup", "init", "backups", "--rate", 1).ok()
         self.alice.upload(CHAT, "noise", os.urandom(2500000))
         started = time.monotonic()
-        self.parley("backup", os.path.abspath("backups"), "--monthly", "--every", 3600).ok()
+        self.parley("backup", os.path.abspath("backups")).ok()
         self.assertGreater(time.monotonic() - started, 1)
-        ENV.write_text(ENV.read_text().replace("RATE=1", "RATE=fast"))
-        self.parley("backup").want("an invalid rate", 1, "MiB per second", "was saved")
 
     def test_a_restored_cluster_writes_only_after_taking_over(self) -> None:
-        cli("backup", "init", "backups", "--keep-monthly", 12).ok()
+        cli("backup", "init", "backups", "--keep", "monthly=12").ok()
         cli("backup").ok()
         second = self.restore_beside()
         self.refused("belongs to another cluster", "backups", *second)
-        self.refused("the repository", f"{next(Path('backups').glob('2*'))}.2", "--key", "etc/backup.key", *second)
-        ENV.unlink()
+        self.refused("repository", f"{next(Path('backups').glob('2*'))}.2", "--key", "etc/backup.key", *second)
+        os.remove("etc/recovery.json")
         write_settings(Path("etc/parley.ini"), nodes=at(2))
-        self.parley("backup", "init", "backups", *second).want("no flag", 1, "--take-over")
-        self.parley("backup", "init", "backups", "--take-over", *second).want("its rules", 0, "--keep-monthly 12")
+        self.parley("backup", "init", "backups", *second).want("no flag", 1, "--yes")
+        self.parley("backup", "init", "backups", "--yes", *second).want("its rules", 0, "monthly=12")
         self.parley("backup", *second).ok()
         self.refused("belongs to another cluster", "backups")
 
-    def test_a_new_owner_deletes_nothing_that_the_old_one_kept(self) -> None:
-        cli("backup", "init", "backups", "--keep-monthly", 12).ok()
+    def test_the_settings_of_version_0_5_are_converted_and_delete_nothing_early(self) -> None:
+        folder = os.path.abspath("my backups")
+        cli("backup", "init", folder, "--keep", "monthly=12").ok()
         cli("backup").ok()
-        second = self.restore_beside()
-        write_settings(Path("etc/parley.ini"), nodes=at(2))
-        ENV.write_text(ENV.read_text().replace("KEEP=--keep-monthly 12", "MONTHS=2"))
-        self.parley("backup", "init", "--take-over", *second).want("both rules", 0, "warning")
-        self.assertIn("KEEP=--keep-monthly 12 --keep-months 2\n", ENV.read_text())
-
-    def test_the_identity_follows_edited_rules(self) -> None:
-        cli("backup", "init", "backups", "--keep-monthly", 2).ok()
-        cli("backup").ok()
-        ENV.write_text(ENV.read_text().replace("monthly 2", "monthly 24"))
-        self.parley("backup").ok()
-        ENV.unlink()
-        self.parley("backup", "init", "backups").want("a new machine", 0, "--keep-monthly 24")
+        start = (f'# Ours.\nTZ=UTC\nPARLEY_BACKUP_DIR="{folder}"\r\n\r\nPARLEY_BACKUP_EVERY = 7200\n'
+                 f"PARLEY_BACKUP_OPTIONS=--key \\\n {os.path.abspath('etc/backup.key')}\nPARLEY_BACKUP_RATE=5\n")
+        for line, rules in (("MONTHS=2 # two", "monthly=12,months=2"),
+                            ("KEEP='--keep-daily 3\n  --keep-monthly=1'", "daily=3,monthly=12,months=2"),
+                            ("KEEP=--keep-dayly 3", "all backups are kept")):
+            os.remove("etc/recovery.json")
+            ENV.write_text(text := f"{start}PARLEY_BACKUP_{line}", "utf-8-sig")
+            self.parley("backup", "verify").want("before the conversion", 0, "intact")
+            self.parley("backup", "init").want(line, 0, f"retention: {rules}\n")
+            self.assertEqual(ENV.read_bytes().decode("utf-8-sig"), text, "version 0.5 can go on after a rollback")
+        saved = json.loads(Path("etc/recovery.json").read_text())
+        self.assertEqual((saved["folder"], saved["every"], saved["rate"]), (folder, {"backup": 7200}, 5))
 
     def test_the_identity_outlives_a_rule_that_expires_old_files(self) -> None:
         cli("backup", "init", "backups").ok()
         cli("backup").ok()
         old = [path for path in Path("backups").rglob("*") if path.is_file()]
-        self.parley("backup", "--new-folder").ok()
+        self.parley("backup", "--full").ok()
         for path in old:
             path.unlink()
         self.parley("backup").ok()
-
-    def test_an_invalid_folder_line_stops_only_the_misread_folder(self) -> None:
-        ENV.write_text('PARLEY_BACKUP_DIR="backups\n')
-        with self.subTest("systemd reads on to the end of the file"):
-            self.refused("closing quote", "backups\n", "--monthly")
-        ENV.write_text("PARLEY_BACKUP_DIR= # not yet\n")
-        self.parley("backup", "elsewhere").ok()
-
-    def test_a_monthly_folder_is_protected_without_init(self) -> None:
-        place = "backups", "--monthly"
-        cli("backup", *place).ok()
-        shutil.rmtree("backups")
-        os.mkdir("backups")
-        self.refused("are gone", *place)
-        self.assertEqual((os.listdir("backups"), self.conditions()), ([], {"backup_failed"}))
-        cli("backup", *place, "--new-folder").ok()
-
-        second = self.restore_beside()
-        cli("backup", *place, *second).ok()
-        cli("backup", *place, "--new-folder").ok()
-        self.refused("another cluster", *place, *second)
-        os.mkdir("old")
-        cli("backup", "old/2001-01", *second).ok()
-        self.refused("another cluster", "old", "--monthly")
-        self.parley("backup", "old/2001-02").want("a month by name", 1, "another cluster")
-
-    def test_an_invalid_line_stops_deletions_but_no_backup(self) -> None:
-        folder = os.path.abspath("backups")
-        ENV.write_text(f"PARLEY_BACKUP_DIR={folder}  # the NAS\n")
-        self.refused("backup.env:1: move the comment", f"{folder}  # the NAS", "--monthly")
-        self.assertEqual(list(Path().glob("backups*")), [])
-        valid = f'PARLEY_BACKUP_DIR="{folder}"\r\n\r\nPARLEY_BACKUP_MONTHS=2 # two\nPARLEY_BACKUP_QUICK=No\n'
-        for line in ("export PARLEY_BACKUP_KEEP=x", "PARLEY_BACKUP_KEPP=x", "--keep-daily 3", "PARLEY_BACKUP_KEEP='x",
-                     "PARLEY_BACKUP_EVERY=1h", "PARLEY_BACKUP_QUICK=nope"):
-            ENV.write_text(valid + line)
-            self.parley("backup").want(line, 1, "backup.env:5", "was saved")
-            self.parley("backup", "forget", "--yes", folder, "--keep-last", 1).want(line, 1, "backup.env:5")
-        ENV.write_text(valid)
-        self.parley("backup", "forget", "--yes").want("two months", 0, "kept 6")
-        self.parley("backup", "forget", "--yes", "--keep-monthly", 12).want("the oldest stays", 0, "kept 2")
-        self.parley("backup", "forget", "etc", "--keep-last", 1).want("a wrong folder", 1, "no complete backup")
-        overwrite(min(Path("backups").glob("*/*.rows")), 200, b"rust")
-        self.assertNotIn("warning", self.parley("backup", folder, "--monthly", "--quick").ok().out)
-        self.parley("backup").want("it is not quick", 0, "copying this file's data again")
 
     def test_settings_include_what_links_point_to(self) -> None:
         os.mkdir("vault")
@@ -287,8 +283,10 @@ class Repository(MonthlyCase):
         for name, target in {"mail": "../vault/mail", "all": "../vault", "lost": "nowhere", "loop": ".."}.items():
             Path("etc", name).symlink_to(target)
         key = "--key", self.cluster.secret
-        self.parley("backup", "backups", "--monthly", "--settings", "etc", *key).want("links", 0, "/lost", "/loop")
-        cli("backup", "backups", "--monthly", "--new-folder", *key).ok()
+        cli("backup", "init", "backups", *key).ok()
+        self.parley("backup").want("links", 0, "/lost", "/loop")
+        next(Path("backups").glob("2*")).rename("backups/2001-01")
+        cli("backup", "backups", *key, env={**os.environ, "PARLEY_CONFIG": os.devnull}).ok()
         self.assertNotIn("differs", self.parley("backup", "settings", "backups", "etc", *key).ok().out)
         shutil.rmtree("vault")
         self.parley("backup", "settings", "backups", "out", *key).want("an earlier folder", 0, "older ones")
@@ -300,18 +298,19 @@ class Repository(MonthlyCase):
 
         text = "Qz7Xw2Vk9Jp4"
         ENV.write_text("PARLEY_BACKUP_DIR=backups\nPARLEY_BACKUP_KEEP='--keep-daily 3\n  --keep-last 1'\n")
+        cli("backup", "init").want("such a repository has no key", 0, "no key")
         self.alice.send(CHAT, text)
         backups = ["backup"], ["backup", "plain"]
         for words in *backups, ["user", "erase", "--yes", "u/alice"], *backups:
             cli(*words).ok()
-        self.parley("backup", "forget", "--yes", "plain", "--keep-last", 1).want("no date", 0, "--full")
+        self.parley("backup", "forget", "--yes", "plain", "--keep", "last=1").want("no date", 0, "--full")
         self.assertTrue(has_text("plain") and has_text("backups"))
         self.parley("backup", "plain", "--full").ok()
-        cli("backup", "forget", "--yes", "plain", "--keep-last", 1).ok()
+        cli("backup", "forget", "--yes", "plain", "--keep", "last=1").ok()
         self.assertFalse(has_text("plain"))
 
         due_ms = self.parley("backup", "forget", "--yes", "--json").ok().json["erased_by_ms"]
-        once = self.parley("backup", "forget", "--yes", "--keep-monthly", 99, "--json").ok().json
+        once = self.parley("backup", "forget", "--yes", "--keep", "monthly=99", "--json").ok().json
         self.assertEqual(once["erased_by_ms"], due_ms, "the date follows the saved rules")
         self.cluster.user("bob").send("d/bob/bob", "hello")
         date = time.strftime("%F", time.gmtime(due_ms / 1000))
@@ -323,8 +322,12 @@ class Repository(MonthlyCase):
         for days in 5.5, 4.5, 3.5, 2.5:  # From the last day of this month.
             self.assertTrue(has_text("backups"))
             now = due_ms / 1000 - days * DAY
-            for words in [time.strftime("backups/%Y-%m", time.gmtime(now))], ["forget", "--yes"]:
-                cli("backup", *words, env=clock_at(f"{int(now - time.time()):+}")).ok()
+            clock = clock_at(f"{int(now - time.time()):+}")
+            self.stop()
+            self.cluster.node(1, "--trust-clock", "on", env=clock)
+            self.cluster.front(1, nodes=at(1), env=clock)
+            for words in [], ["forget", "--yes"]:
+                cli("backup", *words, env=clock).ok()
         self.assertFalse(has_text("backups"))
 
     def test_a_bucket_is_listed_sparingly_and_its_versions_count(self) -> None:
@@ -337,18 +340,18 @@ class Repository(MonthlyCase):
             return next((documents[name] for name in documents if name in request.query), None)
 
         def forecast() -> Any:
-            return self.parley("backup", "forget", "--yes", "--keep-last", 1, "--json").ok().json
+            return self.parley("backup", "forget", "--yes", "--keep", "last=1", "--json").ok().json
 
         store.intercept = intercept
         Path("login").write_text("parley:word\n")
         place = "s3://safe/a", "--s3-endpoint", store.url, "--s3-login", "login"
+        self.parley("backup", "init", *place, "--keep", "all").ok()
         for _ in range(2):
             listed.clear()
-            self.parley("backup", *place, "--monthly", "--quick", "--key", self.cluster.secret).ok()
+            self.parley("backup").ok()
         self.assertEqual([prefix for prefix in listed if "00000001-" in prefix], [])
-        self.parley("backup", "init", *place, "--key", self.cluster.secret).want("old backups", 0, "all backups are")
         self.assertIsNone(forecast()["erased_by_ms"], "the schedule deletes nothing")
-        self.parley("backup", "init", "--keep-last", 1).ok()
+        self.parley("backup", "init", "--keep", "last=1").ok()
         self.assertIn("GetBucketVersioning", forecast()["erasure"])
         documents["versioning"] = 200, "<VersioningConfiguration/>"
         plain_ms = forecast()["erased_by_ms"]

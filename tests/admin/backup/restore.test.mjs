@@ -313,7 +313,7 @@ test('without revocations it is restored only when the operator says so', LIMIT,
 
 test('those of a later folder fit an earlier backup', LIMIT, async () => {
     const [earlier, later] = ['earlier', 'later'].map((name) => cluster.path(name));
-    await cluster.parley('restore', 'confirm', '--all');
+    await cluster.parley('restore', 'confirm', 'all');
     await cluster.parley('backup', earlier);
     await cluster.startFront(1, []);
     await remove(said.stays);

@@ -4,6 +4,7 @@ import fcntl
 import json
 import os
 import random
+import shutil
 import sys
 import time
 from pathlib import Path
@@ -17,28 +18,31 @@ CHAT = "d/alice/alice"
 
 
 def folders():
-    return sorted(os.listdir("backups"))
+    return sorted(path.name for path in Path("backups").glob("2*"))
 
 
 class Series(MonthlyCase):
     def back_up(self, *more):
-        return self.parley("backup", "backups", "--monthly", *more).ok()
+        """Back up to the repository, which a restored cluster first takes over."""
+        self.init_repository()
+        return self.parley("backup", *more).ok()
 
     def numbers(self):
         return [one["backup"] for one in cli("backup", "list", "backups", "--json").ok().json]
 
-    def test_the_timers_go_on_after_a_restore_also_in_a_bucket(self):
+    def test_the_backups_go_on_after_a_restore_also_in_a_bucket(self):
         store = StrictS3(self.addCleanup)
         Path("login").write_text("parley:a-secret-word\n")
         bucket = ["s3://safe/a", "--s3-endpoint", store.url, "--s3-login", "login"]
         for number, place in enumerate([["backups"], bucket]):
-            self.parley("backup", *place, "--monthly").ok()
-            self.restore(*place)
+            self.init_repository(*place)
+            self.parley("backup").ok()
+            self.restore()
             self.alice.send(CHAT, f"after restore {number}")
-            self.parley("backup", "revocations", *place, "--monthly").ok()
-            self.parley("backup", *place, "--monthly").ok()
-            self.parley("backup", "verify", *place, "--record").ok()
-            self.restore(*place)
+            self.init_repository(*place)
+            for words in ["revocations"], [], ["verify"]:
+                self.parley("backup", *words).ok()
+            self.restore()
             self.assertEqual(self.texts(CHAT)[-1], f"after restore {number}")
 
     def test_an_older_month_is_restored_with_the_changes_of_a_later_one(self):
@@ -50,7 +54,7 @@ class Series(MonthlyCase):
         os.mkdir("backups/2001-02")
         self.alice.send(CHAT, k="del", re=deleted)
         cli("retention", CHAT, "--yes", "--default").ok()
-        self.parley("backup", "revocations", "backups", "--monthly").ok()
+        self.parley("backup", "revocations").ok()
         self.restore("backups").want("the newest backup", 0, "2001-01")
         self.assertEqual(self.texts(CHAT), ["kept"])
         self.assertNotIn("keep_ms", cli("retention", CHAT, "--json").json)
@@ -61,29 +65,32 @@ class Series(MonthlyCase):
         self.back_up()
         Path("backups", *folders()).rename("backups/2001-01")
         self.alice.send(CHAT, k="del", re=deleted)
-        for folder in "backups", "other":
-            cli("backup", "revocations", folder, "--monthly").ok()
-        for options in [], ["--revocations", "other"]:
+        cli("backup", "revocations").ok()
+        shutil.copytree("backups", "other", ignore=shutil.ignore_patterns("2001-01"))
+        for options in [], ["--revocations", "other", "--key", "etc/backup.key"]:
             with self.subTest(options):
                 self.restore("backups/2001-01", *options)
                 self.assertEqual(self.texts(CHAT), ["kept"])
 
     def test_a_stray_backup_beside_the_months_does_not_hide_them(self):
-        cli("backup", "backups").ok()
+        self.init_repository()
+        cli("backup", "stray", "--key", "etc/backup.key").ok()
         self.alice.send(CHAT, "later")
         self.back_up()
+        shutil.copytree("stray", "backups", dirs_exist_ok=True)
         self.restore("backups").want("both kinds", 0, "ignoring the backups directly in")
         self.assertEqual(self.texts(CHAT), ["later"])
 
     def test_thinning_keeps_the_last_revocations_of_a_cluster_that_was_replaced(self):
         deleted = self.alice.send(CHAT, "deleted")
-        os.mkdir("backups")
-        cli("backup", "backups/2001-01", env=clock_at("-40d")).ok()
+        self.init_repository()
+        cli("backup", env=clock_at("-40d")).ok()
+        Path("backups", *folders()).rename("backups/2001-01")
         self.alice.send(CHAT, k="del", re=deleted)
         self.back_up()
         self.restore("backups")
         self.back_up()
-        self.parley("backup", "forget", "--yes", "backups", "--keep-monthly", 2).ok()
+        self.parley("backup", "forget", "--yes", "backups", "--keep", "monthly=2").ok()
         self.restore("backups", "--until", "30d").want("the old month", 0, "2001-01")
         self.assertEqual(self.texts(CHAT), [])
 
@@ -92,18 +99,19 @@ class Series(MonthlyCase):
         months, wrong = folders(), clock_at("+400d")
         self.stop()
         self.start(wrong)
-        cli("backup", "backups", "--monthly", env=wrong).ok()
-        cli("backup", "forget", "--yes", "backups", "--keep-months", 1, env=wrong).ok()
+        cli("backup", env=wrong).ok()
+        cli("backup", "forget", "--yes", "backups", "--keep", "months=1", env=wrong).ok()
         self.assertEqual((folders(), self.numbers()), (months, [1, 2]))
 
     def test_a_backup_under_a_clock_that_is_behind_is_the_one_that_restores(self):
         self.back_up()
         self.alice.send(CHAT, "newest")
-        cli("backup", "backups", "--monthly", env=clock_at("-400d")).ok()
+        cli("backup", env=clock_at("-400d")).ok()
         self.restore("backups")
         self.assertEqual(self.texts(CHAT), ["newest"])
         months = {name[:7] for name in folders()}
-        cli("backup", "backups", "--monthly", env=clock_at("+400d")).ok()
+        self.init_repository()
+        cli("backup", env=clock_at("+400d")).ok()
         self.assertEqual({name[:7] for name in folders()}, months, "a restored cluster has no trusted time yet")
 
     def test_thinning_keeps_what_its_rules_name_and_those_backups_restore(self):
@@ -112,11 +120,11 @@ class Series(MonthlyCase):
             self.alice.send(CHAT, str(len(times)))
             clock = clock_at(f"{noon + days * 86400:+}")
             times.append(cli("backup", "backups", "--json", env=clock).ok().json["time_ms"])
-        self.parley("backup", "forget", "--yes", "backups").want("no rule", 2, "--keep-daily")
-        self.parley("backup", "forget", "backups", "--keep-daily", 3, "--dry-run").want("a dry run", 0, "delete 2")
-        self.parley("backup", "forget", "backups", "--keep-daily", 3).want("a script", 2, "pass --yes")
+        self.parley("backup", "forget", "--yes", "backups").want("no rule", 2, "--keep daily")
+        self.parley("backup", "forget", "backups", "--keep", "daily=3", "--dry-run").want("a dry run", 0, "delete 2")
+        self.parley("backup", "forget", "backups", "--keep", "daily=3").want("a script", 2, "pass --yes")
         self.assertEqual(self.numbers(), [1, 2, 3, 4, 5])
-        self.parley("backup", "forget", "--yes", "backups", "--keep-daily", 3).ok()
+        self.parley("backup", "forget", "--yes", "backups", "--keep", "daily=3").ok()
         self.assertEqual(self.numbers(), [3, 4, 5])
         self.restore("backups", "--until", time.strftime("%F %T", time.gmtime(times[2] // 1000 + 1)))
         self.assertEqual(self.texts(CHAT), ["0", "1", "2"])
@@ -126,39 +134,39 @@ class Series(MonthlyCase):
         self.back_up()
         with Path("backups", *folders(), "LOCK").open() as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
-            result = self.parley("backup", "forget", "--yes", "backups", "--keep-last", 1, "--json").ok().json
+            result = self.parley("backup", "forget", "--yes", "backups", "--keep", "last=1", "--json").ok().json
         self.assertEqual((result["deleted"], result["kept"], self.numbers()), (0, 2, [1, 2]))
 
     def test_a_backup_from_a_wrong_year_takes_no_other_ones_place(self):
         for offset in "-2d", "-1d", "+400d", "+0d":
             cli("backup", "backups", env=clock_at(offset)).ok()
-        self.parley("backup", "forget", "--yes", "backups", "--keep-daily", 3).ok()
+        self.parley("backup", "forget", "--yes", "backups", "--keep", "daily=3").ok()
         self.assertEqual(self.numbers(), [1, 2, 3, 4])
 
-    def test_a_restored_cluster_leaves_a_month_under_another_key_alone(self):
+    def test_a_month_under_another_key_is_left_alone(self):
         for key in "ab":
             Path(key).write_text(key * 32)
-        self.back_up("--key", "a")
-        cli("backup", "real", "--key", "b").ok()
-        self.restore("real", "--key", "b")
-        self.back_up("--key", "b")
-        self.assertEqual(len(folders()), 2)
+        cli("backup", "other", "--key", "a").ok()
+        self.init_repository("backups", "--key", "b")
+        os.rename("other", time.strftime("backups/%Y-%m", time.gmtime()))
+        self.parley("backup").want("it is not overwritten", 1, "--key does not match")
+        self.assertEqual(self.parley("backup", "verify", Path("backups", *folders()), "--key", "a").code, 0)
 
     def test_nothing_is_forgotten_while_the_newest_backup_lacks_a_file(self):
         for text in "one", "two":
             self.alice.send(CHAT, text)
             self.back_up()
         next(Path("backups").glob("*/00000002-*.rows")).unlink()
-        self.parley("backup", "forget", "--yes", "backups", "--keep-last", 1).want("forget", 1, "nothing was deleted")
+        self.parley("backup", "forget", "--yes", "backups", "--keep", "last=1").want("forget", 1, "nothing was deleted")
         self.assertEqual(self.numbers(), [1, 2])
 
     def test_the_next_quick_backup_repairs_what_the_verification_found(self):
         self.alice.send(CHAT, "precious")
-        self.back_up("--quick")
+        self.back_up()
         overwrite(next(Path("backups").glob("*/*.rows")), 200, b"rust")
-        self.parley("backup", "verify", "backups", "--record").want("the nightly check", 1, "damaged")
+        self.parley("backup", "verify").want("the nightly check", 1, "damaged")
         self.assertIn("backup_damaged", self.conditions())
-        self.back_up("--quick")
+        self.back_up()
         self.assertEqual(self.conditions(), set())
         self.restore("backups")
         self.assertEqual(self.texts(CHAT), ["precious"])
@@ -169,9 +177,9 @@ class Series(MonthlyCase):
         sizes = []
         for number in range(1, 132):
             self.alice.send(CHAT, str(number))
-            sizes.append(cli("backup", "backups", "--quick", "--json").ok().json["bytes"])
+            sizes.append(cli("backup", "backups", "--json").ok().json["bytes"])
         self.assertLess(max(sizes[1:]), sizes[0] / 4)
-        self.parley("backup", "forget", "--yes", "backups", "--keep-last", 1).ok()
+        self.parley("backup", "forget", "--yes", "backups", "--keep", "last=1").ok()
         self.assertLess(len(list(Path("backups").glob("*.rows"))), 20)
         self.restore("backups")
         self.assertEqual(self.texts(CHAT), [str(number) for number in range(132)])
@@ -180,13 +188,14 @@ class Series(MonthlyCase):
         Path("etc/ca").mkdir(parents=True)
         Path("etc/ca/ca.key").write_text("a secret of the authority")
         Path("etc/ca/ca.key").chmod(0o600)
-        Path("etc/logd.ini").write_text("old")
         Path("etc/link").symlink_to("ca/ca.key")
         Path("key").write_text("k" * 32)
-        self.parley("backup", "backups", "--settings", "etc").want("no key", 2, "--key")
+        self.init_repository("backups", "--key", "key")
+        self.parley("backup", "plain").ok()
+        self.assertEqual(list(Path("plain").glob("*.settings")), [])
         for settings in "old", "old", "new":
-            Path("etc/logd.ini").write_text(settings)
-            self.back_up("--settings", "etc", "--key", "key")
+            Path("etc/logd.ini").write_text(f"# {settings}")
+            self.parley("backup").ok()
         copies = list(Path("backups").glob("*/*.settings"))
         self.assertEqual([b"secret" in copy.read_bytes() for copy in copies], [False, False])
         self.parley("backup", "settings", "backups", "out", "--key", "key").ok()
@@ -197,12 +206,11 @@ class Series(MonthlyCase):
         self.assertEqual(self.parley(*extract).want("an edited file", 0, "kept out/logd.ini").out.count("differs"), 1)
         self.assertEqual(Path("out/logd.ini").read_text(), "edited")
         for last, left in (2, sorted(copies)), (1, [max(copies)]):  # Backup 2 uses the copy of backup 1.
-            self.parley("backup", "forget", "--yes", "backups", "--keep-last", last, "--key", "key").ok()
+            self.parley("backup", "forget", "--yes", "backups", "--keep", f"last={last}", "--key", "key").ok()
             self.assertEqual(sorted(Path("backups").glob("*/*.settings")), left)
         overwrite(max(copies), 60, b"rust")
         self.parley("backup", "verify", "backups", "--key", "key").want("damaged settings", 1, ".settings", "again")
         self.parley(*extract).want("damaged settings", 1, "--until")
-        self.parley("backup", "backups", "--key", "key").want("a forgotten option", 0, "add --monthly")
 
     def move_to_a_small_disk(self):
         self.stop()
@@ -244,7 +252,7 @@ class Series(MonthlyCase):
         self.parley("chat", "export", "all", "export").want("an export", 0, "not audited")
         self.assertIn("precious", next(Path("export").rglob("events.jsonl")).read_text())
         texts = self.texts(CHAT)
-        self.assertLess(self.back_up("--json").json["bytes"], len(content), "an increment")
+        self.assertLess(self.parley("backup", "--json").ok().json["bytes"], len(content), "an increment")
         for _ in range(2):  # The cluster cannot record the first one.
             self.parley("backup", "full").ok()
         self.stop()

@@ -33,14 +33,13 @@ class Machine:
         write_settings(Path("etc/parley.ini"), nodes=nodes)
         self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=os.path.abspath("etc/parley.ini"),
                                           TMPDIR=os.getcwd()))
-        cli("backup", "init", *(place or ["backups", "--no-objects"]), "--keep-last", 1).ok()
-        self.set_intervals(verify_every=366 * 86400)  # So that 03:30 is like any other time.
+        cli("backup", "init", *(place or ["backups"]), "--keep", "last=1").ok()
+        self.set_intervals(verify=366 * 86400)  # So that 03:30 is like any other time.
         if backs_up:
             cli("backup").ok()
 
     def set_intervals(self, **seconds):
-        with open("etc/backup.env", "a") as file:
-            file.writelines(f"PARLEY_BACKUP_{name.upper()}={value}\n" for name, value in seconds.items())
+        cli("backup", "init", "--every", ",".join(f"{name}={value}" for name, value in seconds.items())).ok()
 
     def start_writer(self, name="writer"):
         parley = getattr(self, "tested", TESTED) / "parley"

@@ -79,19 +79,20 @@ class ChatRestore(MonthlyCase):
         Path("key").write_text("k" * 32)
         Path("login").write_text("parley:a-secret-word\n")
         options = "--key", "key", "--s3-endpoint", StrictS3(self.addCleanup).url, "--s3-login", "login"
+        self.init_repository("s3://safe/all", *options)
         file = bob.upload(chat, "plan.txt", b"the plan")
         root = bob.send(chat, "first wording", media=[{"id": file}], ment=["alice"])
         bob.send(chat, "second wording", k="edit", re=root)
         alice.send(chat, k="react", re=root, b=THUMB)
-        cli("backup", "s3://safe/all", "--monthly", *options).ok()
+        cli("backup").ok()
         alice.send(chat, k="pin", re=root, b={"on": True})
         bob.send(chat, "an answer", th=root, re=alice.send(chat, "a question", th=root))
         cli("chat", "post", chat, "from the operator").ok()
         before = next(event for event in alice.events(chat, fold=True) if event["s"] == root)
-        cli("backup", "s3://safe/all", "--monthly", *options).ok()
+        cli("backup").ok()
         self.purge(chat)
         self.cy.do("chat.new", key="replacement", title="Party")
-        cli("backup", "s3://safe/all", "--monthly", "--new-folder", *options).ok()
+        cli("backup").ok()
 
         words = "chat", "restore", "s3://safe/all", "Party", *options, "--json"
         plan = self.parley(*words, "--dry-run").ok().json
@@ -211,13 +212,15 @@ class ChatRestore(MonthlyCase):
         chat = "d/alice/bob"
         self.bob.send(chat, "kept")
         secret = self.bob.send(chat, "secret")
-        self.back_up("--monthly")
+        self.init_repository()
+        self.back_up()
         deletion = self.bob.send(chat, k="del", re=secret)
-        cli("backup", "revocations", "backups", "--monthly").ok()
+        cli("backup", "revocations", "backups").ok()
         for _ in range(3):
             self.bob.send(chat, "x" * 1000)
         self.expire(chat, deletion, "retention", chat, "--yes", "--bytes", 500)
-        self.back_up("--monthly", "--new-folder")
+        next(Path("backups").glob("2*")).rename("backups/2001-01")
+        self.back_up()
         self.run_restore(chat).want("the revocations may have missed one", 1, "could come back", "--salvage")
         result = self.restored(chat, "--title", "Ours", "--salvage")
         self.assertTrue(result["forever"])

@@ -205,6 +205,8 @@ class WithAChat(unittest.TestCase):
         doomed = self.alice.ask("chat.new", key=f"doomed {new}")["c"]
         (WORK / "no-buckets").mkdir(exist_ok=True)
         (WORK / "no-buckets/logd.ini").touch()
+        self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=str(WORK / "no-buckets/parley.ini")))
+        (WORK / "no-buckets/parley.ini").touch()
         looking = [["status"], ["search", "status"], ["partitions"], ["retention", chat], ["user", "list"],
                    ["user", "show", "alice"], ["bot", "list"], ["org", "profile"],
                    ["org", "visibility"], ["org", "notifications"],
@@ -230,7 +232,7 @@ class WithAChat(unittest.TestCase):
                     ["import", archive], ["chat", "post", chat, "hello"], ["cold", "recall"],
                     ["chat", "owner", chat, "alice"], ["chat", "archive", chat], ["chat", "unarchive", chat],
                     ["chat", "delete", doomed, "--now", "--yes"], ["chat", "restore", f"{new}-backup", doomed],
-                    ["backup", "restore-objects", f"{new}-backup", "--objects", "no-buckets"],
+                    ["backup", "restore-objects", f"{new}-backup"],
                     ["search", "rebuild", "--no-wait"], ["cluster", "regions", "--round-trip", 0]]
         stream = f"{new}-streams/s"
         changing += [["namespace", "create", f"{new}-streams"], ["stream", "append", stream, "--raw"]]

@@ -38,10 +38,11 @@ class ClockGuard(OneNodeCase):
         until(lambda: "retention_held" in cli("status", "--json", env=wrong).out, "the clock is not trusted")
 
     def test_a_quick_backup_repairs_known_damage_however_old_the_report_seems(self):
-        self.parley("backup", "backups").ok()
-        overwrite(next(Path("backups").glob("*.rows")), 200, b"rust")
-        self.parley("backup", "verify", "backups", "--record").want("the nightly check", 1, "damaged")
-        cli("backup", "backups", "--quick", env=clock_at("+30d")).ok()
+        self.init_repository()
+        self.parley("backup").ok()
+        overwrite(next(Path("backups").glob("*/*.rows")), 200, b"rust")
+        self.parley("backup", "verify").want("the nightly check", 1, "damaged")
+        cli("backup", env=clock_at("+30d")).ok()
         self.parley("backup", "verify", "backups").ok()
 
 

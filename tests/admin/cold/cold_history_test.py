@@ -37,6 +37,14 @@ def run(*words, code=0, build=TESTED, **how):
     return cli(*words, build=build, **how).want("parley", code).out
 
 
+def on_node(*words, **how):
+    """Run a command on a machine whose logd.ini names the bucket."""
+    (WORK / "node").mkdir(exist_ok=True)
+    write_settings(WORK / "node/parley.ini")
+    write_settings(WORK / "node/logd.ini", cold_bucket=BUCKET[1], cold_bucket_login=LOGIN)
+    return run(*words, env={**os.environ, "PARLEY_CONFIG": str(WORK / "node/parley.ini")}, **how)
+
+
 def parley(*words, **how):
     return run(*words, *HERE, **how)
 
@@ -200,9 +208,9 @@ class OneChat(Scenario):
             self.assertEqual(self.texts("copy")[:-1], [text for text in self.said["red"] if text])
         for name in objects():
             s3("DELETE", f"{FOLDER}/{name}")
-        words = "chat", "restore", WORK / "cold", "blue", *CREDENTIALS
-        self.assertIn("--salvage", parley(*words, code=1))
-        result = json.loads(parley(*words, "--salvage", "--json"))
+        words = "chat", "restore", WORK / "cold", "blue", *HERE
+        self.assertIn("--salvage", on_node(*words, code=1))
+        result = json.loads(on_node(*words, "--salvage", "--json"))
         self.assertEqual((result["missing_events"], result["messages"]), (128, 72))
 
 
@@ -348,7 +356,7 @@ class Losses(Scenario):
         *losses, total, _ = self.verify(code=1)
         self.assertEqual(total["lost_records"], 64 * len(saved))
         self.assertIn(f"error: {total['lost_records']} of {total['records']} cold", parley("status", code=10))
-        self.assertIn(f"lost {total['lost_records']} cold", run("backup", "verify", WORK / "backup", *BUCKET, code=1))
+        self.assertIn(f"lost {total['lost_records']} cold", on_node("backup", "verify", WORK / "backup", code=1))
 
         self.restart()
         self.assertIn(f"lacks up to {total['lost_records']} ", parley("chat", "export", "all", WORK / "out", code=1))
@@ -395,9 +403,9 @@ class Restores(Scenario):
             self.ana.do("chat.role", c=self.red, users=[user], role="admin")
         status = self.move()
         parley("backup", WORK / "first", *backup_key())
-        verified = values(run("backup", "verify", WORK / "first", *backup_key(), *BUCKET, "--json"))
+        verified = values(on_node("backup", "verify", WORK / "first", *backup_key(), "--json"))
         self.assertEqual(verified[0]["cold_records"], status["records"])
-        self.assertIn("--cold-bucket", run("backup", "verify", WORK / "first", *backup_key()))
+        self.assertIn("on a node", run("backup", "verify", WORK / "first", *backup_key()))
 
         # These revocations go cold themselves before a new folder notes them, without the bucket.
         self.delete(10)
@@ -518,9 +526,9 @@ class Sweeps(Scenario):
         self.assertEqual(self.sweep("--force")[1:], [len(used), 0])
         until(lambda: self.sweep("--force")[1] == 0)
         self.assertEqual(objects() & used, set())
-        self.assertIn("is missing", run("backup", "verify", WORK / "outdated", *BUCKET, code=1))
+        self.assertIn("is missing", on_node("backup", "verify", WORK / "outdated", code=1))
         parley("backup", WORK / "backup")
-        self.assertEqual(values(run("backup", "verify", WORK / "backup", *BUCKET, "--json"))[0]["cold_records"],
+        self.assertEqual(values(on_node("backup", "verify", WORK / "backup", "--json"))[0]["cold_records"],
                          poll("cold", "status")["records"])
         self.restart()
         self.assert_history()

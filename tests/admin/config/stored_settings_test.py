@@ -288,12 +288,12 @@ class Settings(ClusterCase):
         self.one.parley("cert", "renew").want("no flags", 0, "renewed")
 
     def test_commands_find_the_scheduled_backups(self) -> None:
-        self.one.parley("backup").want("no schedule", 2, "needs FOLDER")
+        self.one.parley("backup").want("no schedule", 2, "pass FOLDER")
         add(self.one.chatd, *MAIL[::2], "mail-from = chat@example.org", "limit-bots = 5", "memory = 1G")
         (self.one.dir / "backup.env").write_text(
             f"PARLEY_BACKUP_DIR={Path.cwd()}/saved/\r\nPARLEY_BACKUP_SETTINGS={self.one.dir}\n"
             f'PARLEY_BACKUP_OPTIONS="--key \\\n  {self.secret}"\n')
-        for words in [], ["list"], ["verify", "saved"], ["revocations"], ["restore-objects"]:
+        for words in ["init"], [], ["list"], ["verify", "saved"], ["revocations"], ["restore-objects"]:
             self.one.parley("backup", *words, build=TESTED).ok()
         self.assertFalse(Path("saved/revocations").exists(), "a restore looks in the month's subfolder")
         for words in ["backup"], ["backup", "revocations"], ["config", "get"]:
@@ -307,17 +307,12 @@ class Settings(ClusterCase):
         self.assertNotIn("restored", self.one.parley(*extract).ok().out)
         self.two.check().ok()
 
-        self.one.parley("backup").ok()
-        self.one.parley("backup", "forget", "saved", "--keep-last", 1, "--yes").want("as in 0.4", 0, "keeping")
-        self.assertEqual(len(self.one.parley("backup", "list", "--json").ok().json), 2)
-        for words in ["saved/plain"], ["saved", "--monthly", "--new-folder"]:
-            folder = self.one.parley("backup", *words, "--json").ok().json["folder"]
-            cli("backup", "verify", folder).want("as in 0.4, a named folder is encrypted only with --key", 0)
+        folder = self.one.parley("backup", "saved/plain", "--json").ok().json["folder"]
+        cli("backup", "verify", folder).want("a named folder is encrypted only with --key", 0)
 
     def test_a_utf_16_file_in_an_old_backup_is_still_merged(self) -> None:
-        Path("old").mkdir()
-        Path("old/chatd.ini").write_text("[chatd]\r\nlimit-bots = 5\r\n", "utf-16")
-        self.one.parley("backup", "saved", "--settings", "old", "--key", self.secret).ok()
+        self.one.chatd.write_text("[chatd]\r\nlimit-bots = 5\r\n", "utf-16")
+        self.one.parley("backup", "saved", "--key", self.secret).want("its buckets are unknown", 1, "was saved")
         self.one.parley("backup", "settings", "saved", self.two.dir, "--key", self.secret, build=TESTED).ok()
         self.assertIn("\nlimit-bots = 5\n", self.two.chatd.read_text())
 
@@ -327,6 +322,7 @@ class Settings(ClusterCase):
         (self.one.dir / "backup.env").write_text(
             f"PARLEY_BACKUP_DIR=s3://{bucket}/saved\n"
             f"PARLEY_BACKUP_OPTIONS=--key=login --s3-endpoint {server} --s3-login login\n")
+        self.one.parley("backup", "init").ok()
         self.one.parley("backup").ok()
         self.one.parley("backup", "verify", f"s3://{bucket}/saved").ok()
         self.one.parley("backup", "verify", f"s3://{bucket}/saved2").want("another folder", 2, "--s3-endpoint")

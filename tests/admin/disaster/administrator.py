@@ -5,7 +5,7 @@ import time
 
 from kit import at, checkpoint, until
 from ledger import DENIED, revocations
-from machine import BACKUP_ENV, BACKUPS, Refused, data_dir
+from machine import BACKUPS, Refused, data_dir
 
 # "Salvage the only copy" in the troubleshooting guide.
 GUIDE = f"`parley cluster recover OLD-FOLDER --salvage --nodes {at(1)}`"
@@ -19,21 +19,20 @@ class Administrator:
     def __init__(self, machines, ledger, reached, quick):
         self.machines, self.ledger, self.reached, self.quick = machines, ledger, reached, quick
         self.parley = machines.parley
+        self.intervals = "backup=3600"
         self.saved = None  # The facts that a restore must bring back; None before the first backup.
         self.backup_damaged = False  # The test has damaged a file since the backup was last called good.
         self.repair_due = False  # A verification has failed since then.
         self.rolled_back = False  # The administrator has not chosen one of the two histories yet.
         self.clock_was_ahead = False  # Printed times then do not say what was lost.
 
-    def place(self, *options):
-        """Return the arguments that select the backups. A repository needs none, which implies --quick."""
-        if self.machines.continuous and self.quick:
-            return []
-        return [BACKUPS, *self.machines.backup_key, *options]
+    def place(self):
+        """Return the arguments that select the backups. Without any, a backup checks only the sizes of older files."""
+        return [] if self.quick else [BACKUPS, *self.machines.backup_key]
 
     def job(self, *words):
         """Return whether it succeeded. Only a rollback is a reason to fail."""
-        result = self.parley(*words, *self.place("--monthly"))
+        result = self.parley(*words, *self.place())
         if self.rolled_back and result.has(10, "rolled back"):
             return False
         if result.code != 0:
@@ -45,7 +44,7 @@ class Administrator:
         return True
 
     def back_up(self, *options):
-        if not self.job("backup", *options, *(["--quick"] if self.quick and self.place() else [])):
+        if not self.job("backup", *options):
             return False
         checkpoint(at(*self.machines.running()))  # So that there are runs to damage.
         self.saved = set(self.ledger.facts)
@@ -54,16 +53,17 @@ class Administrator:
         return True
 
     def start_backups(self):
-        """Give the repository to a new cluster. The service must make the first backup by itself."""
-        self.parley("backup", "init", BACKUPS, "--take-over", "--no-objects", "--no-settings", "--keep-daily", 2,
+        """Give the repository to a new cluster. Any service must make the first backup by itself."""
+        self.parley("backup", "init", BACKUPS, "--yes", "--keep", "daily=2", "--every", self.intervals,
                     *self.machines.backup_key).ok()
+        if not self.machines.continuous:
+            return
         self.machines.start_services()
         self.await_segment()  # The backup itself fulfills this promise,
         self.await_segment()  # and a segment fulfills this one.
 
     def set_intervals(self, backup_s, revocations_s, verify_s):
-        BACKUP_ENV.write_text(f"PARLEY_BACKUP_EVERY={backup_s}\nPARLEY_BACKUP_REVOCATIONS_EVERY={revocations_s}\n"
-                              f"PARLEY_BACKUP_VERIFY_EVERY={verify_s}\n")
+        self.intervals = f"backup={backup_s},revocations={revocations_s},verify={verify_s}"
 
     def await_segment(self):
         """Wait until `status` promises that a restore would lose nothing that has happened so far."""
@@ -101,14 +101,14 @@ class Administrator:
     def verify(self):
         if self.saved is None:
             return
-        result = self.parley("backup", "verify", *self.place(), "--record")
+        result = self.parley("backup", "verify")
         if result.code != 0:
             assert self.backup_damaged, f"a backup that was called good fails verification: {result}"
             self.repair_due = True
             self.reached.add("failed_verification")
             return
         self.backup_damaged = self.repair_due = False
-        self.parley("backup", "forget", "--yes", *self.place("--keep-daily", 2)).ok()
+        self.parley("backup", "forget", "--yes", *self.place()).ok()
 
     def verify_bucket(self):
         result = self.parley("cold", "verify", *self.machines.bucket_login, "--json")
@@ -135,7 +135,7 @@ class Administrator:
             self.restore()
         else:
             self.reached.add("rollback_accepted")
-            self.back_up(re.search(r"add (--[\w-]+) once", advice)[1])
+            self.back_up(re.search(r"run `parley backup (--[\w-]+)`", advice)[1], "--yes")
 
     def restore(self):
         self.machines.destroy()
@@ -204,15 +204,14 @@ class Administrator:
                 if fact.time * 1000 < (complete_ms if fact.kind == "sent" else revoked_ms)}
 
     def resume(self, promised):
-        self.parley("restore", "confirm", "--all")
+        self.parley("restore", "confirm", "all")
         self.machines.start_front()
         if self.machines.bucket.objects or self.ledger.lost_ranges:
             self.verify_bucket()
         self.ledger.recover(promised)
         if not self.machines.ask("alice", "chat.get", DENIED, c=self.ledger.chats[0]):
             raise TotalLoss
-        if self.machines.continuous:
-            self.start_backups()
-        else:
+        self.start_backups()
+        if not self.machines.continuous:
             self.back_up()
         self.backup_damaged = self.repair_due = False  # That was a full backup, in a new folder.

@@ -15,7 +15,7 @@ from kit.process import listening
 
 DAY = 86400
 FIRST_DAY = 1894276800  # 2030-01-10 12:00 UTC, so that a seed always crosses the same ends of months.
-BACKUPS, BACKUP_ENV = Path("backups"), Path("etc/backup.env")
+BACKUPS, RECOVERY_FILE = Path("backups"), Path("etc/recovery.json")
 TAKEOVER = "continuing backup"  # A service logs this when it becomes the writer, and after each backup.
 
 
@@ -45,14 +45,12 @@ class Machines:
         Path("login").write_text("key:secret\n")
         self.bucket_login = ["--cold-bucket-login", Path("login").absolute()]
         self.data_key = ["--data-key", Path("data.key").absolute()] if encrypted else []
-        self.backup_key = ["--key", cluster.secret] if encrypted else []
+        self.backup_key = ["--key", cluster.secret]
         self.continuous, self.services = continuous, {}
-        if continuous:
-            self.backup_key = ["--key", cluster.secret]
-            Path("etc").mkdir()
-            os.environ["PARLEY_CONFIG"] = os.path.abspath("etc/parley.ini")
-            os.environ["TMPDIR"] = os.getcwd()
-            write_settings(Path("etc/parley.ini"), nodes=self.addresses)
+        Path("etc").mkdir()
+        os.environ["PARLEY_CONFIG"] = os.path.abspath("etc/parley.ini")
+        os.environ["TMPDIR"] = os.getcwd()
+        write_settings(Path("etc/parley.ini"), nodes=self.addresses)
         if encrypted:
             self.parley("data-key", "add", "data.key").ok()
 
@@ -97,7 +95,7 @@ class Machines:
 
     def start_services(self, only=None):
         """The services share the repository's folder, as they would on a network mount."""
-        for number in (only or self.numbers) if BACKUP_ENV.exists() else ():
+        for number in (only or self.numbers) if self.continuous and RECOVERY_FILE.exists() else ():
             self.services[number] = self.cluster.spawn(f"backup-{number}", BUILD / "parley", "backup", "continuous",
                                                        "--every", 1, env=self.environment(number))
 

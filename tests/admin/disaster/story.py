@@ -60,8 +60,7 @@ class Story:
         self.group = self.ask("alice", "chat.new", key="g", title="G", users=self.members,
                               settings={"join": "open"})["c"]
         self.ledger.chats = [self.group, "d/alice/alice"]
-        if self.machines.continuous:
-            self.do(self.admin.start_backups)
+        self.do(self.admin.start_backups)
         self.do(self.write, *(step for step in (self.set_retention, self.admin.back_up) if self.chance(0.7)))
         faults = [self.damage_backup, self.roll_back, self.fill_disk, self.wrong_clock, self.lose_object,
                   self.lose_disk, self.switch_off]

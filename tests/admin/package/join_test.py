@@ -127,12 +127,12 @@ def check_agent(first, second, third):
     step("the agent renews certificates, shares the options of setup, and reports what it cannot fix")
     # The lock keeps the agent from finding only some of these changes.
     third.run("""exec 9>/var/lib/parley-server/lock; flock 9; cd /etc/parley
-        systemctl stop parley-backup-continuous
         faketime -f +30d parley cert new node3 --role node --node 3 --dir ca; cat ca/node3.pem >node3.pem
         openssl x509 -in ca.pem -signkey ca/ca.key -days 100 -out ca/ca.pem; cat ca/ca.pem >ca.pem""")
-    second.run("echo 'PARLEY_BACKUP_KEEP=--keep-last 9' >>/etc/parley/backup.env; parley-server setup")
+    second.run("parley backup init --rate 9; parley-server setup")
+    until(lambda: '"rate": 9' in third.run("cat /etc/parley/recovery.json"))
+    third.run("exec 9>/var/lib/parley-server/lock; flock 9; systemctl stop parley-backup-continuous")
     until(lambda: "systemctl start parley-backup-continuous" in first.run("parley status", None))
-    until(lambda: "--keep-last 9" in third.run("cat /etc/parley/backup.env"))
     expect(third.run("parley cert show /etc/parley/ca.pem; parley cert show /etc/parley/node3.pem"),
            "3650 days", "397 days")
     third.run("systemctl restart logd parley-backup-continuous")

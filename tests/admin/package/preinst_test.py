@@ -67,6 +67,16 @@ class Preinst(unittest.TestCase):
         (units / "parley-backup.service.d").mkdir()
         self.assertIn("parley-backup-continuous.service.d", self.install())
 
+    def test_a_schedule_that_would_stop_or_lose_files_is_named(self):
+        (job := self.root / "etc/cron.d/backups").parent.mkdir()
+        job.write_text("0 * * * * root /usr/bin/parley backup /backup --monthly --every 3600\n")
+        self.assertIn("cron.d/backups runs", self.install())
+        job.write_text("# parley backup /backup --monthly\n0 * * * * root parley backup /backup --key /key\n")
+        self.assertEqual(self.install(), "")
+        for folder, message in ("/srv/secrets", "is /srv/secrets"), ("/etc/parley/", "^$"):
+            (self.root / "etc/parley/backup.env").write_text(f"PARLEY_BACKUP_SETTINGS={folder}\n")
+            self.assertRegex(self.install(), message)
+
     def test_backups_of_an_encrypted_cluster_need_a_key_first(self):
         etc = self.root / "etc/parley"
         (etc / "logd.ini").write_text("[logd]\ndata-key = /etc/parley/data.key\n")

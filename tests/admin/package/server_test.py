@@ -57,16 +57,18 @@ class Server(unittest.TestCase):
         server, backups = self.server, self.work / "backups"
         backups.mkdir()
         (self.work / "other.key").write_text("b" * 64)
-        helper("backup", backups / "2001-01", "--key", self.work / "other.key")
-        helper("backup", backups / "2001-03", "--key", server.BACKUP_KEY)
+        for month, key in ("2001-01", self.work / "other.key"), ("2001-03", server.BACKUP_KEY):
+            helper("backup", self.work / "one-off", "--key", key)
+            (self.work / "one-off").rename(backups / month)
         for month in "2001-03.kept", "2001-04", "2001-05", "2001-07":
             shutil.copytree(backups / "2001-03", backups / month)
         for month in "2001-02", "2001-04", "2001-06":
             (backups / month).mkdir(exist_ok=True)
             (backups / month / "photo.jpg").touch()
-        server.BACKUP_SETTINGS.write_text(f"PARLEY_BACKUP_DIR={backups}\nPARLEY_BACKUP_MONTHS=2\n"
-                                          f"PARLEY_BACKUP_OPTIONS=--key {server.BACKUP_KEY}\n")
+        server.BACKUP_ENVIRONMENT.write_text(f"PARLEY_BACKUP_DIR={backups}\nPARLEY_BACKUP_MONTHS=2\n"
+                                             f"PARLEY_BACKUP_OPTIONS=--key {server.BACKUP_KEY}\n")
         self.fake_units()
+        server.run("parley", "backup", "init")
         server.run("parley", "backup", "forget", "--yes")
         self.assertEqual({file.parent.name for file in backups.glob("*/*.backup")},
                          {"2001-01", "2001-03.kept", "2001-05", "2001-07"})
@@ -112,29 +114,24 @@ class Server(unittest.TestCase):
         options = argparse.Namespace(backup_dir="s3://safe/chat", restore="s3://safe/chat", s3_endpoint=store.url,
                                      s3_region=None, s3_login=str(login))
         self.enterContext(mock.patch("shutil.chown"))
+        self.fake_units()
         server.configure_backups(argparse.Namespace(**vars(options)))
-        server.change(server.BACKUP_SETTINGS, {"PARLEY_BACKUP_OBJECTS": [str(server.ETC)]})
         for name, text in {"server.ini": "host = chat.example.org", "logd.ini": "client = 192.0.2.1:7001",
-                           "chatd.ini": "nodes = 192.0.2.1:7001\nmail = smtp://mail", "parley.ini": "",
+                           "chatd.ini": "nodes = 192.0.2.1:7001\nmail = smtp://mail",
                            "cluster-id": "0123456789abcdef", "data.key": "a secret"}.items():
             (server.ETC / name).write_text(text + "\n")
-        helper("backup", server.backup_setting("DIR"), "--monthly", *server.backup_setting("OPTIONS").split(),
-               "--settings", server.backup_setting("SETTINGS"))
+        server.run("parley", "backup")
         before = set(os.listdir(server.ETC))
         for name in before - {"backup.key"}:
             (server.ETC / name).unlink()
         with mock.patch("builtins.print") as printed:
             server.restore_settings(server.restore_source(options), "a copy")
         self.assertRegex(str(printed.call_args_list), "Warning: new backups go to .*s3://safe/chat.*--backup-dir")
-        self.assertEqual(set(os.listdir(server.ETC)), before - {"cluster-id"})
+        self.assertEqual(set(os.listdir(server.ETC)), before - {"cluster-id", "recovery.json"})
         self.assertFalse(server.has_grown())
         self.assertTrue(server.manages_https(), "a load balancer did that for the three")
         self.assertIn(f"nodes = {server.LOCAL_NODE}\nmail = smtp://mail\n", (server.ETC / "chatd.ini").read_text())
-        self.assertEqual(server.backup_setting("DIR"), server.DEFAULT_BACKUPS, "the old server may still be up")
-        self.assertEqual(server.backup_setting("OBJECTS"), "", "they could fill the local disk")
-        options.backup_dir = str(self.work / "local")
-        server.configure_backups(options)
-        helper("backup", server.backup_setting("DIR"), *server.backup_setting("OPTIONS").split())
+        self.assertEqual(server.repository_place(), "", "the old server may still be up")
 
     def test_a_recovery_file_brings_back_the_key_and_the_cluster_keeps_its_bucket(self):
         server, store, login = self.server, StrictS3(self.addCleanup), self.work / "login"
@@ -142,16 +139,15 @@ class Server(unittest.TestCase):
         login.write_text("parley:a-secret-word\n")
         for name in "server.ini", "chatd.ini":
             (server.ETC / name).touch()
-        self.configure_backups("s3://safe/own", s3_endpoint=store.url, s3_login=str(login))
-        server.start_backups()
+        self.start_backups("s3://safe/own", s3_endpoint=store.url, s3_login=str(login))
         options = argparse.Namespace(restore=str(server.RECOVERY_FILE.rename(self.work / "saved")), backup_dir=None,
-                                     backup_key=None, s3_login=None, floating_address=None, revocations=None,
-                                     salvage=True)
+                                     backup_key=None, s3_endpoint=None, s3_region=None, s3_login=None,
+                                     floating_address=None, revocations=None, salvage=True)
         shutil.rmtree(server.ETC)
         server.ETC.mkdir()
         source = server.prepare_restore(options, self.work)
         self.assertIn("--salvage", source)
-        self.assertEqual((server.BACKUP_KEY.read_text(), server.backup_setting("DIR")), ("a" * 64, "s3://safe/own"))
+        self.assertEqual((server.BACKUP_KEY.read_text(), server.repository_place()), ("a" * 64, "s3://safe/own"))
         server.run("parley", "restore", *source, "--dry-run")
 
     def test_a_first_setup_refuses_a_bucket_that_has_backups(self):
@@ -160,18 +156,9 @@ class Server(unittest.TestCase):
         options = argparse.Namespace(backup_dir="s3://safe/used", s3_endpoint=store.url, s3_region=None,
                                      s3_login=str(login))
         server.check_no_backups(options)
-        helper("backup", options.backup_dir, "--monthly", *server.bucket_options(options))
+        helper("backup", options.backup_dir, "--key", server.BACKUP_KEY,
+               *server.bucket_options(options, options.backup_dir))
         self.assertRaisesRegex(server.Failure, "add --restore", server.check_no_backups, options)
-
-    def test_a_later_backup_folder_gets_the_s3_objects_unless_they_are_turned_off(self) -> None:
-        server = self.server
-        server.DEFAULT_BACKUPS, server.move_backups = str(self.work / "default"), mock.Mock()
-        for folder, objects in (None, ""), (server.DEFAULT_BACKUPS, ""), (str(self.work / "mount"), str(server.ETC)):
-            server.configure_backups(argparse.Namespace(backup_dir=folder))
-            self.assertEqual(server.backup_setting("OBJECTS"), objects)
-        server.change(server.BACKUP_SETTINGS, {"PARLEY_BACKUP_OBJECTS": [""]})
-        server.configure_backups(argparse.Namespace(backup_dir=str(self.work / "mount")))
-        self.assertEqual(server.backup_setting("OBJECTS"), "")
 
     def test_a_rate_limit_is_named_although_certbot_crashes(self):
         server = self.server
@@ -219,42 +206,26 @@ class Server(unittest.TestCase):
             self.assertRaises(server.Failure, server.choose_number, members, damaged, f"{host}:7001", replace)
 
     def test_shared_files_replace_neither_local_edits_nor_the_only_copy_of_a_key(self):
-        server, files = self.server, {"backup.key": "a" * 64, "backup.login": "", "backup.env": "TZ=1\n"}
+        server, files = self.server, {"backup.key": "a" * 64, "backup.login": "a:1"}
         self.assertEqual(server.install_files({"files": files}), [])
-        server.BACKUP_SETTINGS.write_text("A=2\n")
-        files |= {"backup.key": bytes(range(256)).decode("latin-1"), "backup.env": "A=3\n"}
-        self.assertEqual(server.install_files({"files": files}), [server.BACKUP_SETTINGS])
-        self.assertEqual(server.BACKUP_SETTINGS.read_text(), "A=2\n")
+        server.BACKUP_LOGIN.write_text("a:2")
+        files |= {"backup.key": bytes(range(256)).decode("latin-1"), "backup.login": "a:3"}
+        self.assertEqual(server.install_files({"files": files}), [server.BACKUP_LOGIN])
+        self.assertEqual(server.BACKUP_LOGIN.read_text(), "a:2")
         self.assertEqual({path.read_bytes() for path in server.ETC.glob("backup.key*")}, {b"a" * 64, bytes(range(256))})
 
-    def test_a_shared_file_cannot_make_the_backups_load_code_or_upload_other_files(self):
-        server, etc = self.server, self.server.ETC
-        files = {"backup.key": "", "backup.login": "id:secret"}
-        backup = ("SETTINGS=/private/.ssh", f"OBJECTS={etc}/..", f"SETTINGS='{etc}' /a", "DIR=--settings=/private",
-                  f"OPTIONS=--key {etc}/k --settings /private", f"VERIFY_OPTIONS=--s3-login={etc}/../shadow",
-                  "OPTIONS=--s3-region a\\\n --settings /private", 'KEEP="--keep-last 1\n--s3-login /a"')
-        for text in ("LD_PRELOAD=/a.so", "TZ=UTC\r PATH =/tmp", "AWS_SHARED_CREDENTIALS_FILE=/private/.aws/credentials",
-                     *(f"PARLEY_BACKUP_{line}" for line in backup)):
-            with self.subTest(text), self.assertRaisesRegex(server.Failure, "may not set"):
-                server.install_files({"files": files | {"backup.env": text}})
-        self.assertFalse(server.BACKUP_SETTINGS.exists() or server.BACKUP_LOGIN.exists())
-        backup = ("DIR=s3://a/b", f"SETTINGS={etc}", "OBJECTS=", "MONTHS=2 # two", "KEEP='--keep-last 9'",
-                  f"OPTIONS=--key {etc}/backup.key  --s3-endpoint=https://[::1]:9 --s3-region eu-1")
-        text = "# It's ours.\n\n" + "".join(f"PARLEY_BACKUP_{line}\r\n" for line in backup)
-        server.install_files({"files": files | {"backup.env": text}})
-        self.assertEqual(server.content(server.BACKUP_SETTINGS), text)
-
-    def test_a_file_that_other_machines_would_refuse_stays_on_a_single_one(self):
-        server, stored = self.server, {}
-        cluster = mock.Mock(get=lambda _: stored, update=lambda _, edit, audit: edit(stored))
-        server.Cluster = lambda: cluster
-        server.BACKUP_SETTINGS.write_text("HTTPS_PROXY=http://localhost:1\n")
-        server.is_clustered = lambda: True
-        self.assertRaisesRegex(server.Failure, "HTTPS_PROXY", server.publish_options, cluster)
-        self.assertEqual(stored, {})
-        server.is_clustered = lambda: False
-        server.publish_options(cluster)
-        self.assertRaisesRegex(server.Failure, "HTTPS_PROXY", server.invite_machines, 2, None)
+    def test_an_upgraded_machine_shares_its_repository_and_follows_a_move(self):
+        server, stored, first = self.server, {"files": {"backup.env": "of version 0.5"}}, self.work / "first"
+        cluster = mock.Mock(get=lambda _: stored, update=lambda _, edit: edit(stored))
+        self.fake_units()
+        self.start_backups(first)
+        server.follow_backups(cluster)
+        self.assertEqual(set(stored["files"]), {"backup.env", "recovery.json"})
+        stored["files"]["recovery.json"] = stored["files"]["recovery.json"].replace("/first", "/second")
+        self.assertTrue(server.has_other_repository(stored))
+        server.follow_backups(cluster)
+        self.assertFalse(server.has_other_repository(stored))
+        self.assertTrue(list(first.glob("repository/*.successor")) and (self.work / "second/repository").exists())
 
     def agent_of_three(self):
         server = self.server
@@ -359,7 +330,7 @@ class Server(unittest.TestCase):
         server.run = server.renew_internal_certificates = server.set_nodes = mock.Mock()
         server.show = mock.Mock(side_effect=server.Failure("repeated"))
         server.DATA.mkdir(parents=True)
-        for file in server.DATA / "identity", server.BACKUP_SETTINGS:
+        for file in server.DATA / "identity", server.RECOVERY_FILE:
             file.touch()
         server.save({"recovering-from": "/old"})
         server.Cluster.status = lambda _: server.Status("02", {}, set())
@@ -402,50 +373,47 @@ class Server(unittest.TestCase):
         self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=str(server.ETC / "parley.ini")))
         return units
 
-    def configure_backups(self, folder, **more):
-        options = {"backup_dir": str(folder), "s3_endpoint": None, "s3_region": None, "s3_login": None, **more}
-        self.server.configure_backups(argparse.Namespace(**options))
+    def start_backups(self, folder, **more):
+        options = {"restore": None, "s3_endpoint": None, "s3_region": None, "s3_login": None, **more}
+        self.server.start_backups(argparse.Namespace(backup_dir=folder and str(folder), **options))
 
     def test_the_backups_move_only_to_a_place_that_works(self):
         server, units, first, second = self.server, self.fake_units(), self.work / "first", self.work / "second"
-        self.configure_backups(first)
-        server.start_backups()
-        helper("backup", second, "--key", server.BACKUP_KEY)  # Without --monthly, this makes `init` fail.
-        self.assertRaisesRegex(server.Failure, "still go to", self.configure_backups, second)
-        self.assertEqual((units, server.backup_setting("DIR")), ({server.BACKUP_UNIT}, str(first)))
+        self.start_backups(first)
+        helper("backup", second, "--key", server.BACKUP_KEY)  # A one-off backup makes `init` fail.
+        self.assertRaisesRegex(server.Failure, "still go to", self.start_backups, second)
+        self.assertEqual((units, server.repository_place()), ({server.BACKUP_UNIT}, str(first)))
         shutil.rmtree(second)
-        self.configure_backups(second)
+        self.start_backups(second)
         self.assertTrue(list(first.glob("repository/*.successor")) and (second / "repository").exists())
 
-    def test_a_new_bucket_gets_a_retention_rule(self):
-        server, store, login = self.server, StrictS3(self.addCleanup), self.work / "login"
-        units = self.fake_units()
-        login.write_text("parley:a-secret-word\n")
-        self.configure_backups("s3://safe/new", s3_endpoint=store.url, s3_login=str(login))
-        server.start_backups()
-        self.assertEqual((units, server.backup_setting("KEEP")), ({server.BACKUP_UNIT}, "--keep-months 2"))
-        server.check_shareable({"files": {"backup.env": server.content(server.BACKUP_SETTINGS)}})
+    def test_a_wrong_login_replaces_none_that_works(self):
+        server, store, login = self.server, StrictS3(self.addCleanup, secret="word"), self.work / "login"
+        self.fake_units()
+        login.write_text("parley:word\n")
+        self.start_backups("s3://safe/new", s3_endpoint=store.url, s3_login=str(login))
+        login.write_text("parley:wrong\n")
+        self.assertRaisesRegex(server.Failure, "Signature", self.start_backups, None, s3_login=str(login))
+        self.start_backups(None)
 
     def test_a_missing_mount_gets_no_repository_and_no_backup_but_the_service_waits_for_it(self):
         server, units, folder = self.server, self.fake_units(), self.work / "nas"
-        self.configure_backups(folder)
-        server.save({"backup-mount": str(folder), "rebuilding": "yes"})
-        server.shares_destination = lambda: False
-        self.assertRaisesRegex(server.Failure, "is not mounted", server.start_backups)
-        self.assertEqual(units, {server.BACKUP_UNIT})
+        server.is_shared = lambda _: True
+        self.start_backups(folder)
+        folder.rename(self.work / "unmounted")
+        server.save({"rebuilding": "yes"})
+        server.is_shared = lambda _: False
         units.clear()
-        server.follow_backups(take_over=True)
-        self.assertEqual((units, os.listdir(folder)), ({server.BACKUP_UNIT}, []))
-        self.assertNotIn("start", [call.args[0] for call in server.systemctl.call_args_list])
-        server.shares_destination = lambda: True
-        server.start_backups()
+        self.assertRaisesRegex(server.Failure, "is not mounted", self.start_backups, None)
+        self.assertEqual((units, folder.exists()), ({server.BACKUP_UNIT}, False))
+        self.start_backups(folder)
 
     def test_the_agent_reports_only_the_backup_units_that_should_run(self):
         server = self.server
-        states = {"parley-renew.timer": "active", server.BACKUP_UNIT: "activating"}
-        for result, wanted in ("success", []), ("exit-code", [server.BACKUP_UNIT]):
-            server.attempt = lambda _, verb, *units: mock.Mock(stdout=f"Result={result}" if verb == "show" else
-                                                               " ".join(states.get(unit, "inactive") for unit in units))
+        for state, wanted in ("active", []), ("activating", [server.BACKUP_UNIT]):
+            states = {"parley-renew.timer": "active", server.BACKUP_UNIT: state}
+            server.attempt = lambda _, verb, *units: mock.Mock(
+                stdout=" ".join(states.get(unit, "inactive") for unit in units))
             agent = server.Agent()
             agent.check_units()
             self.assertEqual([problem.split()[0] for problem in agent.problems], wanted)
@@ -489,7 +457,7 @@ class Server(unittest.TestCase):
         server.show = mock.Mock(side_effect=server.Failure("no copy of partition 3"))
         self.enterContext(mock.patch("shutil.chown"))
         server.DATA.mkdir()
-        files = [server.DATA / "identity", server.ETC / "parley.ini", server.ETC / "chatd.ini", server.BACKUP_SETTINGS]
+        files = [server.DATA / "identity", server.ETC / "parley.ini", server.ETC / "chatd.ini", server.RECOVERY_FILE]
         for file in files:
             file.write_text("nodes = a:1,b:1\n")
         self.assertRaisesRegex(server.Failure, "no copy", server.recover)

@@ -119,10 +119,10 @@ def check_backups(machine):
     step("backups are made, verified and pruned")
     machine.run("cd /var/backups/parley; parley backup; month=$(ls -d 2* | tail -n 1); "
                 "for old in 2001-01 2001-02 2001-01.kept; do cp -a $month $old; done")
-    machine.run("echo PARLEY_BACKUP_VERIFY_EVERY=5 >>/etc/parley/backup.env")
+    machine.run("parley backup init --keep months=2 --every verify=5")
     until(lambda: "a restore last worked" in machine.run("parley status", None))
     until(lambda: "2001-01\n" not in machine.run("ls /var/backups/parley"))
-    machine.run("sed -i /VERIFY_EVERY/d /etc/parley/backup.env")
+    machine.run("parley backup init --every verify=86400")
     # Two months are kept. If a month has ended since setup, both of them are real ones.
     real = {path[:7] for path in machine.run("cd /var/backups/parley; ls */*.backup").split() if path[:4] != "2001"}
     expected = ["2001-01.kept"] if len(real) == 2 else ["2001-01.kept", "2001-02"]

@@ -118,7 +118,7 @@ class Drill(DrillCase):
         self.assertIn("retry", json.loads(response[2]), "the command's server is unreachable")
         remind_until(alice, lambda: sent or "push notification delivery failed" in Path("dev/chatd-1.log").read_text())
         for words in (["backup", *place], ["backup", "revocations", *place], ["backup", "new"],
-                      ["backup", "forget", "--yes", *place, "--keep-daily", "1"], ["cold", "sweep", "--after", "60d"]):
+                      ["backup", "forget", "--yes", *place, "--keep", "daily=1"], ["cold", "sweep", "--after", "60d"]):
             self.parley(*words, *DRILL).want(words[0], 1, "not allowed in a restore drill")
         cli("doctor", *DRILL)
         self.assertEqual((sent, {one.method for one in stored}, os.path.exists("new")), ([], {"GET"}, False))
@@ -197,7 +197,6 @@ class Drill(DrillCase):
         cli("backup", "backups").ok()
         self.drill("backups").want("the real cluster has these ports", 2, "is in use")
         self.drill("backups", "--nodes", at(1)).want("real nodes", 2, "leave out --nodes")
-        self.drill("backups", "--objects", ".").want("real buckets", 2, "leave out --objects")
         self.stop()
         self.cluster.dev("--nodes", 1, "--frontends", 1, "--partitions", 1)
         self.drill("backups").want("another cluster's folder", 2, "not a drill")

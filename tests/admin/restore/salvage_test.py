@@ -31,7 +31,7 @@ class OneNode(OneNodeCase):
         cli(*(word for word in words if word != "--salvage"), build=TESTED).want("a loss needs consent", 1, "--salvage")
         done = cli(*words, *more, build=TESTED).want("the advised command", 0, "COMPLETE UP TO", "warning")
         watch("status").want("the new cluster", 0, "healthy")
-        cli("restore", "confirm", "--all", "--nodes", at(1)).ok()
+        cli("restore", "confirm", "all", "--nodes", at(1)).ok()
         self.cluster.front(1, nodes=at(1))
         return done.out, [event["b"]["text"] for event in self.alice.events(CHAT) if event["k"] == "msg"]
 

@@ -8,15 +8,20 @@ CHAT = "d/alice/alice"
 
 
 class SecondRestore(MonthlyCase):
+    def back_up(self) -> None:
+        self.init_repository()
+        cli("backup").ok()
+
     def save_revocations(self) -> None:
-        self.assertNotIn("warning", cli("backup", "revocations", "backups", "--monthly").ok().out)
+        self.init_repository()
+        self.assertNotIn("warning", cli("backup", "revocations").ok().out)
 
     def test_what_each_restored_cluster_revoked_holds(self):
         _, first, second = (self.alice.send(CHAT, text) for text in ("kept", "first", "second"))
         group = self.alice.ask("chat.new", key="g", title="G", users=["banned", "off", "kept"])["c"]
         self.cluster.user("off").do("me.set", name="Off")
-        cli("backup", "backups", "--monthly").ok()
-        (oldest,) = Path("backups").iterdir()
+        self.back_up()
+        (oldest,) = Path("backups").glob("2*")
 
         self.restore("backups", "--partitions", 2)
         self.alice.send(CHAT, k="del", re=first)
@@ -27,7 +32,7 @@ class SecondRestore(MonthlyCase):
 
         self.alice.send(CHAT, k="del", re=second)
         cli("user", "deactivate", "u/off").ok()
-        cli("backup", "backups", "--monthly").ok()
+        self.back_up()
         self.assertNotIn("not applied", self.restore(oldest, "--revocations", "backups").out)
         self.assertEqual(self.texts(CHAT), ["kept"])
         users = map(self.cluster.user, ["banned", "off", "kept"])
@@ -74,8 +79,8 @@ class SecondRestore(MonthlyCase):
         older = join("older")
         cli("backup", "early").ok()
         left, displaced, away = map(join, ["left", "desk", "away"])
-        cli("backup", "backups", "--monthly").ok()
-        (late,) = Path("backups").iterdir()
+        self.back_up()
+        (late,) = Path("backups").glob("2*")
 
         self.restore("early", "--revocations", "backups")
         cli("user", "deactivate", join("left")).ok()
@@ -178,7 +183,7 @@ class SecondRestore(MonthlyCase):
         cli("user", "logout", ids["between"], "--remove-password").ok()
         cli("user", "role", ids["same"], "member").ok()
         cli("chat", "owner", group, "u/dana").ok()
-        cli("backup", "backups", "--monthly").ok()
+        self.back_up()
 
         listed = self.restore(second, "--revocations", "backups", "--json").json["returned"]
         for row in listed:
@@ -193,7 +198,7 @@ class SecondRestore(MonthlyCase):
 
     def test_the_same_backup_after_a_restore_without_revocations_gives_nothing_back(self):
         self.check_both_clusters_revocations_hold("early", "early")
-        cli("backup", "backups", "--monthly").ok()
+        self.back_up()
         third = self.restore("early", "--revocations", "backups", "--json")
         self.assertEqual(third.json["returned"], [], "nobody needs a second review")
 

@@ -566,7 +566,7 @@ Test(follow, a_bare_seq_is_refused_after_a_restore_until_the_operator_confirms)
     cr_assert_eq(cluster_parley(&cluster, NULL, "restore confirm signed-tokens"), 0);
     cr_expect_neq(cluster_parley(&cluster, NULL, "restore confirm app/typo"), 0);
     ASK(&shop, "read", "'stream':'o/0','from':5", refused);
-    cr_assert_eq(cluster_parley(&cluster, NULL, "restore confirm --all"), 0);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "restore confirm all"), 0);
     cluster_advance(100);
     ASK(&second, "read", "'stream':'o/0','from':5", "'records':[{},{}]");
 }

@@ -7,6 +7,7 @@ from unittest import mock
 
 from .case import ClusterCase
 from .commands import Result, cli, watch
+from .files import write_settings
 from .sandbox import BUILD, TESTED, at
 
 
@@ -40,6 +41,13 @@ class OneNodeCase(ClusterCase):
         self.cluster.node(1, env=env)
         self.cluster.front(1, nodes=at(1), env=env)
 
+    def init_repository(self, *words: object) -> Result:
+        """Make `etc` this machine's settings, and give the cluster a repository, by default in `backups`."""
+        os.makedirs("etc", exist_ok=True)
+        write_settings(Path("etc/parley.ini"), nodes=at(1))
+        os.environ["PARLEY_CONFIG"] = os.path.abspath("etc/parley.ini")
+        return cli("backup", "init", *(words or ["backups"]), "--yes").ok()
+
     def restore(self, *words: object) -> Result:
         """Replace the node's data with a backup."""
         self.stop()
@@ -47,7 +55,7 @@ class OneNodeCase(ClusterCase):
         self.cluster.start(1)
         result = self.parley("restore", *words, "--nodes", at(1)).ok()
         watch("status").ok()
-        self.parley("restore", "confirm", "--all").ok()
+        self.parley("restore", "confirm", "all").ok()
         self.cluster.front(1, nodes=at(1))
         return result
 

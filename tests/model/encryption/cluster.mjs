@@ -97,7 +97,7 @@ export class Cluster {
         for (const index of this.indexes) await rm(index, { recursive: true, force: true });
         await this.command('start');
         await this.parley('restore', this.backups);
-        await this.parley('restore', 'confirm', '--all');
+        await this.parley('restore', 'confirm', 'all');
         await rm(this.backups, { recursive: true }); // A folder serves only one cluster.
     }
 

@@ -13,7 +13,7 @@ import sys
 import time
 from collections.abc import Iterator
 
-from .backups import BACKUP_UNIT, backup_setting, follow_backups
+from .backups import BACKUP_UNIT
 from .certificates import renew_internal_certificates
 from .challenges import serve_challenges
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
@@ -24,8 +24,8 @@ from .join import MACHINES_MAX, TOO_FEW_MACHINES
 from .members import (AGENT_UNIT, drop_removed_machines, forget_machine, is_confirmed, is_listed,
                       list_at_floating_address, record_address, stop_machine)
 from .network import is_own_address, probe_port
-from .paths import BACKUP_LOGIN, BACKUP_SETTINGS
-from .sharing import apply_settings, install_options
+from .paths import BACKUP_LOGIN, RECOVERY_FILE
+from .sharing import apply_settings, follow_backups, has_other_repository, install_options
 from .system import Failure, attempt, is_active, is_enabled, machine_lock, reload_if_pending, systemctl, wait_until
 from .tokens import expire_tokens
 
@@ -94,13 +94,13 @@ class Agent:
         with self.step():
             hold_floating_address(server["floating-address"], server.get("router-id", ""))
         edited = install_options(self.cluster, server)
+        with self.step():
+            follow_backups(self.cluster)
+            edited += [RECOVERY_FILE] * has_other_repository(server)
         for path in edited:
             if len(status.nodes) > 1 and path != BACKUP_LOGIN:  # Another program may renew temporary credentials.
                 self.problems.append(f"its {path} differs from the other machines'; run `parley-server setup` there "
                                      "to share it, or move it away to get theirs")
-        if BACKUP_SETTINGS not in edited and backup_setting("DIR") != saved("backup-dir"):
-            with self.step():
-                follow_backups(take_over=False)
         # Every machine also has a timer for this, in case the first one cannot reach the certificate authority.
         if manages_https() and own_number() == min(status.up, default=0):
             self.renew_if_due(server["host"])
@@ -121,8 +121,6 @@ class Agent:
         for unit, state in zip(units, attempt("systemctl", "is-active", *units).stdout.split()):
             if state == "failed":
                 self.problems.append(f"{unit} failed; see `journalctl -u {unit}` there")
-            elif state == "activating" and "=success" in attempt("systemctl", "show", "-pResult", unit).stdout:
-                continue  # The continuous backup restarts when backup.env changes.
             elif state != "active" and unit in running:
                 self.problems.append(f"{unit} is not running; run `systemctl start {unit}` there")
         floating = saved("floating-address")

@@ -12,7 +12,7 @@ import shutil
 import time
 from pathlib import Path
 
-from .backups import follow_backups, set_local_backups_aside
+from .backups import set_local_backups_aside
 from .certificates import issue, public_key, renew_internal_certificates
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
 from .files import (change, content, old_name, own_number, save, saved, scratch_folder, set_aside, value, write,
@@ -23,7 +23,7 @@ from .members import MACHINE_UNITS, is_listed, stop_machine
 from .network import check_ports, is_own_address, own_address, probe_port, with_port, without_port
 from .node import adoptable_number, complete_settings, has_data, set_identity
 from .paths import AUTHORITY, CACHE, CLUSTER_ID, DATA, ETC, MANUAL, TRUSTED, WEBROOT, WEB_CERTIFICATE
-from .sharing import apply_settings, check_shareable, digest, import_settings, install_options
+from .sharing import apply_settings, digest, follow_backups, import_settings, install_options
 from .system import Failure, attempt, is_active, machine_lock, reload_if_pending, show, systemctl, wait_until
 from .tokens import KEY_FILES, Token, read_token
 
@@ -119,7 +119,7 @@ def redeem(token: Token, options: argparse.Namespace, folder: Path) -> None:
     https = [] if existing and is_active("chatd") else grant["https"]
     check_ports("chatd", *([80, 443] if https else [8001]), 8101)
     check_ports("logd", 7001, 7101, 7201)
-    check_shareable(server := cluster.get("server"))
+    server = cluster.get("server")
     if floating := server["floating-address"]:
         device_for(floating)
     machine_id = digest(token.secret + client)  # An interrupted run finds its reservation again.
@@ -240,7 +240,10 @@ def finish_joining() -> None:
     joined = add_node(cluster)
     nodes = cluster.status().nodes
     set_nodes(nodes.values())
-    follow_backups(take_over=True)
+    try:
+        follow_backups(cluster, is_new=True)
+    except Failure as failure:  # The agent keeps trying.
+        print(f"Warning: this machine makes no backups until this is corrected: {failure}")
     save({"joining": ""})
     if value(ETC / "chatd.ini", "tls-cert") == str(WEB_CERTIFICATE):
         wait_for_https()

@@ -1,41 +1,30 @@
 """Rebuilds a cluster on this machine, from a backup or from its own data."""
 import argparse
 import getpass
-import json
 import os
 import shutil
 import sys
 from pathlib import Path
 
-from .backups import BACKUP_UNIT, bucket_options, is_bucket, without
+from .backups import BACKUP_UNIT, bucket_options, recovery_members, repository_place
 from .certificates import certificates_of, renew_internal_certificates
 from .cluster import Cluster, LOCAL_NODE, set_nodes
-from .files import (SETTINGS_HEADER, change, content, old_name, read, save, saved, set_aside, value, values, write,
+from .files import (SETTINGS_HEADER, change, content, old_name, save, saved, set_aside, value, values, write,
                     write_content)
 from .https import https_settings
 from .network import is_own_address, probe_port, without_port
 from .node import has_data, has_grown, set_identity
-from .paths import (AUTHORITY, BACKUP_KEY, BACKUP_SETTINGS, CLUSTER_ID, DATA, DEFAULT_BACKUPS, ETC, KEEPALIVED,
+from .paths import (AUTHORITY, BACKUP_ENVIRONMENT, BACKUP_KEY, CLUSTER_ID, DATA, DEFAULT_BACKUPS, ETC, KEEPALIVED,
                     RECOVERY_FILE, SETTINGS, STATE, TRUSTED)
 from .system import Failure, attempt, is_enabled, run, show, systemctl
-
-
-def read_recovery_file(path: Path) -> dict[str, str] | None:
-    """Return its members, with the content of each secret, or None for any other file. See log/FORMAT.md."""
-    try:
-        members = json.loads(read(path))
-        return {name.removesuffix("-hex"): bytes.fromhex(text).decode("latin-1") if name.endswith("-hex") else text
-                for name, text in members.items()} if members["parley-recovery"] == 1 and members["folder"] else None
-    except (ValueError, TypeError, KeyError):
-        return None
 
 
 def restore_key(options: argparse.Namespace, scratch: Path) -> Path:
     """Return the file with the backup's key. A key that may be mistyped is not installed before it has worked."""
     if options.backup_key:
         write_content(scratch / "key", Path(options.backup_key).read_bytes().decode("latin-1"))
-        if members := read_recovery_file(scratch / "key"):
-            write_content(scratch / "key", members.get("key", ""))
+        if members := recovery_members(content(scratch / "key")):
+            write_content(scratch / "key", bytes.fromhex(members.get("key-hex", "")).decode("latin-1"))
     elif BACKUP_KEY.exists():
         return BACKUP_KEY
     elif sys.stdin.isatty():
@@ -47,8 +36,7 @@ def restore_key(options: argparse.Namespace, scratch: Path) -> Path:
 
 def restore_source(options: argparse.Namespace, key: Path = BACKUP_KEY) -> list[str]:
     """Return the folder to restore from, followed by the options that open it."""
-    bucket = without(bucket_options(options), "--key") if is_bucket(options.restore) else []
-    return [options.restore, *bucket, "--key", str(key)]
+    return [options.restore, *bucket_options(options, options.restore), "--key", str(key)]
 
 
 def make_standalone(folder: Path) -> None:
@@ -89,7 +77,7 @@ def restore_settings(source: list[str], place: str, backup_dir: str | None = Non
             shutil.rmtree(draft / AUTHORITY.name, ignore_errors=True)
             change(draft / "logd.ini", {"dir": [str(DATA)], "client": []})
             write(draft / SETTINGS.name, SETTINGS_HEADER)
-        for path in CLUSTER_ID, KEEPALIVED, RECOVERY_FILE:
+        for path in CLUSTER_ID, KEEPALIVED:
             (draft / path.name).unlink(missing_ok=True)
         if (floating := value(draft / SETTINGS.name, "floating-address")) and not has_floating_address:
             print(f"The old cluster had a floating address. This one uses it only with --floating-address {floating}.")
@@ -98,15 +86,15 @@ def restore_settings(source: list[str], place: str, backup_dir: str | None = Non
             print("The backup is restored to this machine alone, which serves HTTPS itself.")
             change(draft / "chatd.ini", {"proxy": [], "tls-key": [], **https_settings()})
             make_standalone(draft)
-        previous = value(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_DIR")
+        previous = repository_place(draft)
         # A restore from a copy proves nothing about the cluster that owns the original.
         if previous not in ("", DEFAULT_BACKUPS) and previous.rstrip("/") != place.rstrip("/"):
             if not backup_dir:
                 print(f"Warning: new backups go to this machine's disk, because the old server may still be using "
-                      f"{previous}. They leave out S3 objects. To change that, run setup again with --backup-dir.")
-                if value(draft / BACKUP_SETTINGS.name, "PARLEY_BACKUP_OBJECTS"):
-                    change(draft / BACKUP_SETTINGS.name, {"PARLEY_BACKUP_OBJECTS": []})
-            change(draft / BACKUP_SETTINGS.name, {"PARLEY_BACKUP_DIR": [DEFAULT_BACKUPS]})
+                      f"{previous}. To change that, run setup again with --backup-dir.")
+            (draft / RECOVERY_FILE.name).unlink(missing_ok=True)
+            if (draft / BACKUP_ENVIRONMENT.name).exists():
+                change(draft / BACKUP_ENVIRONMENT.name, {"PARLEY_BACKUP_DIR": []})
         # server.ini goes first, so that the next run accepts what an interrupted one left.
         for path in sorted(draft.iterdir(), key=lambda path: path.name != SETTINGS.name):
             if not os.path.lexists(ETC / path.name):
@@ -124,7 +112,7 @@ def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
     place = options.restore
     if Path(place).is_file():
         run("parley", "backup", "list", place)  # This explains what is wrong with a file.
-        place, options.backup_key = (read_recovery_file(Path(place)) or {})["folder"], options.restore
+        place, options.backup_key = recovery_members(content(Path(place)))["folder"], options.restore
     key = restore_key(options, scratch)
     source = restore_source(options, key)
     if place != options.restore and options.s3_login:

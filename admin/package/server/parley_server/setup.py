@@ -6,8 +6,7 @@ import shlex
 import socket
 from pathlib import Path
 
-from .backups import (backup_setting, check_no_backups, configure_backups, shares_destination, start_backups,
-                      warn_of_files_without_backup)
+from .backups import check_no_backups, is_shared, repository_place, start_backups, warn_of_files_without_backup
 from .certificates import public_key, renew_internal_certificates
 from .cluster import Cluster, LOCAL_NODE, Status, has_agent, set_nodes
 from .files import change, content, require_setup, save, saved, scratch_folder, value, values, write, write_content
@@ -19,7 +18,7 @@ from .network import check_name, check_ports, own_address, probe_port
 from .node import adoptable_number, check_unused, complete_settings, create_settings, has_data, set_identity, start_node
 from .paths import AUTHORITY, CLUSTER_ID, ETC, RECOVERY_FILE, RELOAD_PENDING, TRUSTED, WEBROOT
 from .rebuild import prepare_restore, recover
-from .sharing import apply_settings, install_options, publish_options
+from .sharing import apply_settings, follow_backups, install_options, publish_options
 from .system import Failure, attempt, reload_if_pending, run, systemctl, wait_until
 from .tokens import invite_machines
 
@@ -85,9 +84,8 @@ def start_cluster(options: argparse.Namespace) -> Status:
     if has_agent() and not saved("rebuilding") and (stored := cluster.get("server")):
         install_options(cluster, stored)
         hold_floating_address(stored["floating-address"], stored.get("router-id", ""))
-    configure_backups(options)
-    if options.backup_dir or shares_destination():
-        save({"backup-mount": backup_setting("DIR") if shares_destination() else ""})
+        if not (options.backup_dir or options.s3_endpoint or options.s3_region or options.s3_login):
+            follow_backups(cluster)
     enroll(cluster, status)
     apply_settings()
     return status
@@ -164,8 +162,8 @@ def setup(options: argparse.Namespace) -> None:
     host = options.host or saved("host")
     systemctl("enable", "--now", "chatd")
     print("Parley is running.")
-    start_backups()
-    backups = backup_setting("DIR")
+    start_backups(options)
+    backups = repository_place()
     print(f"Backups go to {backups} continuously, and are verified every night.")
     start_https(options, host)
     save({"rebuilding": ""})
@@ -175,7 +173,7 @@ def setup(options: argparse.Namespace) -> None:
 
     warn_of_files_without_backup()
     print(f"Copy {RECOVERY_FILE} to a safe place now: it has the place and the key of the backups.")
-    if not shares_destination():
+    if not is_shared(backups):
         print(f"Warning: {backups} is lost with this machine. Add --backup-dir with a bucket or a network mount.")
     invite = ["parley", "invite", "--admin", "--url", f"https://{host}"]
     if '"user"' in run("parley", "user", "list", "--limit", "1", "--json"):

@@ -1,33 +1,19 @@
 """Keeps the options of `setup`, the HTTPS certificate and the stored settings the same on all machines."""
 import hashlib
 import json
-import re
 import sys
 from pathlib import Path
 
-from .backups import backup_setting
+from .backups import BACKUP_UNIT, init_repository, is_shared, recovery_members
 from .certificates import lifetime, public_key
-from .cluster import Cluster, Document, is_clustered
-from .files import content, old_name, own_number, save, saved, write_content
+from .cluster import Cluster, Document
+from .files import content, old_name, own_number, save, saved, scratch_folder, write_content
 from .https import install_web_certificate, manages_https
-from .paths import BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS, ETC, MANUAL, RELOAD_PENDING, WEB_CERTIFICATE
-from .system import Failure, attempt, run
+from .paths import BACKUP_KEY, BACKUP_LOGIN, ETC, RECOVERY_FILE, RELOAD_PENDING, WEB_CERTIFICATE
+from .system import Failure, attempt, run, systemctl
 
 SHARED_OPTIONS = ["host", "acme-server", "email", "backup-mount", "rebuilds"]
-SHARED_FILES = [BACKUP_KEY, BACKUP_LOGIN, BACKUP_SETTINGS]
-# The backups run as root, so a stored backup.env must neither load code, nor send away files from outside ETC.
-WORD = r"""[^\s"'\\]"""
-OWN_FILE = rf"{re.escape(str(ETC))}(/\w[\w.-]*)+"
-BACKUP_OPTION = (rf"--(key|[\w-]+-login)(=| +){OWN_FILE}|--([\w-]+-region|keep-\w+)(=| +)\w[\w-]*"
-                 rf"|--(s3-endpoint|cold-bucket|[\w-]+-proxy)(=| +)https?://{WORD}+")
-SHARED_VARIABLES = {  # Patterns for names and their values. The first name that matches counts.
-    r"PARLEY_BACKUP_DIR": rf"(/|s3://)({WORD}| )*",
-    r"PARLEY_BACKUP_(SETTINGS|OBJECTS)": rf"{re.escape(str(ETC))}/?",
-    r"PARLEY_BACKUP_(\w*OPTIONS|KEEP)": rf"( *({BACKUP_OPTION})( |$))* *",
-    r"PARLEY_BACKUP_\w+": rf"\w+(\s+[#;]({WORD}|\s)*)?",
-    r"AWS_\w+_FILE": OWN_FILE,
-    r"AWS_\w+|SSL_CERT_FILE|TZ": rf"{WORD}+",
-}
+SHARED_FILES = [BACKUP_KEY, BACKUP_LOGIN]
 
 
 def digest(text: str) -> str:
@@ -41,36 +27,46 @@ def shareable_certificate() -> str:
 
 
 def publish_options(cluster: Cluster) -> None:
-    files = {path.name: content(path) for path in SHARED_FILES}
-    if is_clustered():  # A single machine may keep any backup.env until it invites others.
-        check_shareable({"files": files})
+    files = {path.name: content(path) for path in (*SHARED_FILES, RECOVERY_FILE)}
     options = {name: saved(name) for name in (*SHARED_OPTIONS, "floating-address", "router-id")}
-    cluster.update("server", lambda server: server.update(options, files=files, certificate=shareable_certificate()),
+    cluster.update("server", lambda server: server.update(options, files=server.get("files", {}) | files,
+                                                          certificate=shareable_certificate()),
                    "changed the options of parley-server")
     save({f"digest-of-{name}": digest(text) for name, text in files.items()})
-    save({"digest-of-web.pem": digest(shareable_certificate()), "backup-dir": backup_setting("DIR")})
+    save({"digest-of-web.pem": digest(shareable_certificate())})
 
 
-def check_shareable(server: Document) -> None:
-    """Accept only plain lines in backup.env, because systemd must not read any of them differently."""
-    for line in re.split(r"[\r\n]", server.get("files", {}).get(BACKUP_SETTINGS.name, "")):
-        name, _, text = (part.strip(" \t") for part in line.partition("="))
-        if re.fullmatch(r"[ \t]*([#;].*)?", line):
-            continue
-        text = re.sub(r"""^(["'])(.*)\1$""", r"\2", text)
-        allowed = next((pattern for names, pattern in SHARED_VARIABLES.items() if re.fullmatch(names, name)), None)
-        if not allowed or text and not re.fullmatch(allowed, text):
-            raise Failure(f"the shared {BACKUP_SETTINGS.name} may not set {name}{' to this value' if allowed else ''}; "
-                          f'see "Backups" in {MANUAL}/cluster.md. Correct that line on the machine that has it, and '
-                          "run `parley-server setup` there.")
+def follow_backups(cluster: Cluster, *, is_new: bool = False) -> None:
+    """Back up to the repository that `setup` last chose on any machine. A new machine may reuse its local folder."""
+    shared = cluster.get("server")["files"].get(RECOVERY_FILE.name)
+    if not shared:  # The cluster was set up by version 0.5, and the backup service converts that version's settings.
+        if own := content(RECOVERY_FILE):
+            cluster.update("server", lambda server: server["files"].setdefault(RECOVERY_FILE.name, own))
+        return
+    if RECOVERY_FILE.exists() and digest(shared) == saved(f"digest-of-{RECOVERY_FILE.name}"):
+        return
+    members = recovery_members(shared)
+    # The file's paths are not trusted, so that one machine cannot make the others send away unrelated files.
+    login = [f"--s3-login={BACKUP_LOGIN}"] if members.get("s3-login") == str(BACKUP_LOGIN) else []
+    confirmation = ["--yes"] if is_new and not is_shared(members["folder"]) else []
+    with scratch_folder("backups") as scratch:
+        write_content(scratch / RECOVERY_FILE.name, shared)
+        init_repository(members["folder"], str(scratch / RECOVERY_FILE.name), *login, *confirmation)
+    systemctl("enable", "--now", BACKUP_UNIT)
+    save({f"digest-of-{RECOVERY_FILE.name}": digest(shared)})
+
+
+def has_other_repository(server: Document) -> bool:
+    """Whether `parley backup init` has changed this machine's repository, but `setup` has not shared that yet."""
+    own, shared = (recovery_members(text)
+                   for text in (content(RECOVERY_FILE), server["files"].get(RECOVERY_FILE.name, "")))
+    return bool(own and shared) and any(own.get(name) != shared.get(name) for name in ("folder", "key-hex"))
 
 
 def install_files(server: Document) -> list[Path]:
     """Return the files that were changed on this machine. Those are left alone."""
     differing = [path for path in SHARED_FILES if content(path) != server["files"][path.name]]
     edited = [path for path in differing if content(path) and digest(content(path)) != saved(f"digest-of-{path.name}")]
-    if BACKUP_SETTINGS in differing and BACKUP_SETTINGS not in edited:
-        check_shareable(server)
     for path in SHARED_FILES:
         own, stored = content(path), server["files"][path.name]
         if path in edited:

@@ -23,7 +23,7 @@ from .members import drop_removed_machines, require_member
 from .network import own_address
 from .node import open_node
 from .paths import CONFIG_KEY, ETC, TRUSTED, WEB_CERTIFICATE
-from .sharing import check_shareable, digest, import_settings
+from .sharing import digest, import_settings
 from .system import Failure
 
 TOKEN_PREFIX = "parley1-"
@@ -130,7 +130,6 @@ def create_token(cluster: Cluster, status: Status) -> Token:
 def invite_machines(count: int, address: str | None) -> list[str]:
     """Prepare the cluster for more machines, and return their tokens."""
     cluster = Cluster()
-    check_shareable(cluster.get("server"))
     if list(cluster.status().nodes.values()) == [LOCAL_NODE]:
         open_node(own_address(address, saved("floating-address")))
     status = cluster.status()
