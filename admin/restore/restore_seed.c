@@ -20,6 +20,7 @@ static int step_send(struct restore_job *job, const struct seed *seed)
 {
     for (;; cli_sleep(&job->link, RETRY_MS)) {
         struct client_seed request = {.node = job->place, .seed = *seed, .deadline_ms = STEP_MS};
+        request.seed.cluster = job->cluster;
         int err = ask_seed(job->link.task, client_seed, &request);
         if (err != ERR_BUSY) return err;
     }
@@ -136,8 +137,7 @@ static int source_send(struct restore_job *job, part_t number)
 /* Send the old partition `source`, which the node stores as partition `part`. */
 static int part_send(struct restore_job *job, part_t source, part_t part, unsigned level)
 {
-    const struct seed begin = {
-        .step = SEED_PART, .cluster = job->cluster, .part = part, .from = level};
+    const struct seed begin = {.step = SEED_PART, .part = part, .from = level};
     const struct seed end = {.step = SEED_END, .from = job->backup.parts[source].links_count == 0};
     int err = step_send(job, &begin);
     if (err != 0) return node_fail(job, source, err);

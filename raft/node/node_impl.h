@@ -143,6 +143,8 @@ void form_after(struct node *node, uint32_t ms);               /* not before tha
 
 struct seeding {
     uint64_t cluster; /* Of which there may be files; 0: of none. */
+    /* The clusters whose files were deleted, newest first. Their restores may still be running. */
+    uint64_t abandoned[16];
     part_t part;
     struct store *store;           /* Of part, while it is filled. */
     struct store_install *install; /* While rows come. */
@@ -157,7 +159,8 @@ struct seeding {
 
 int seed_asked(void *arg, struct slice text); /* What a client of serve asks. */
 void seed_close(struct node *node);           /* Nothing more comes. */
-/* The node will be one of `cluster`: what came for another one is deleted. */
+/* Prepare to join `cluster`, and delete the data that was sent for any other. Returns ERR_LOCKED if
+ * the data of `cluster` itself was deleted in this way, or an error from the disk. */
 MUST_CHECK int seed_clear(struct node *node, uint64_t cluster);
 
 /* ---- node_stop.c: handing over, ending requests, closing ---- */

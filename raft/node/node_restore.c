@@ -4,8 +4,9 @@
  * increments (log/store/install.c), and append an entry that makes this node the group's only
  * member. The cluster is then bootstrapped as usual, and joining nodes get snapshots.
  * If `parley restore` is interrupted, the partial data is deleted when the command is run again, or
- * when the node joins another cluster. */
+ * when the node joins another cluster. If the first command is in fact still running, it fails. */
 #include <stdio.h>
+#include <string.h>
 
 #include "log/stream/entry.h"
 #include "raft/node/node_impl.h"
@@ -41,12 +42,29 @@ void seed_close(struct node *node)
     seeding->err = 0;
 }
 
+static bool is_abandoned(const struct seeding *seeding, uint64_t cluster)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(seeding->abandoned) && cluster != 0; i++)
+        if (seeding->abandoned[i] == cluster) return true;
+    return false;
+}
+
+static void abandon(struct seeding *seeding)
+{
+    if (is_abandoned(seeding, seeding->cluster)) return;
+    memmove(seeding->abandoned + 1, seeding->abandoned,
+            sizeof(seeding->abandoned) - sizeof(seeding->abandoned[0]));
+    seeding->abandoned[0] = seeding->cluster;
+}
+
 int seed_clear(struct node *node, uint64_t cluster)
 {
     char dir[PATH_BYTES];
     int err = 0;
+    if (is_abandoned(&node->seeding, cluster)) return ERR_LOCKED;
     seed_close(node);
     if (node->seeding.cluster == 0 || node->seeding.cluster == cluster) return 0;
+    abandon(&node->seeding);
     for (unsigned i = 0; i < PARTITIONS_MAX && err == 0; i++) {
         part_path(node, i, dir);
         err = past_folder_clear(node->env, dir);
@@ -287,6 +305,7 @@ int seed_asked(void *arg, struct slice text)
     int err = seed_decode(text, &seed);
     if (err != 0) return err;
     if (node->state != NODE_ALONE || past_is(node) || fence_successor(node) != 0) return ERR_EXISTS;
+    if (is_abandoned(seeding, seed.cluster)) return ERR_LOCKED;
     if (seeding->busy) return ERR_BUSY;
     switch (seed.step) {
         case SEED_PART:
