@@ -16,6 +16,8 @@
 #include "log/base/bytes.h"
 #include "raft/program/drill.h"
 
+#define SCRATCH ".parley-check"
+
 static int file_write(const char *path, const char *text, mode_t mode)
 {
     int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode);
@@ -46,9 +48,9 @@ static int folder_secret(struct dev *dev)
  * earlier cluster, and the user may write settings before the first start. */
 static bool folder_empty(const char *dir)
 {
-    static const char *const IGNORED[] = {".",          "..",        "secret",    "https",
-                                          "certs",      "logd.ini",  "chatd.ini", "data.key",
-                                          ".gitignore", DRILL_MARKER};
+    static const char *const IGNORED[] = {".",          "..",         "secret",    "https",
+                                          "certs",      "logd.ini",   "chatd.ini", "data.key",
+                                          ".gitignore", DRILL_MARKER, SCRATCH};
     bool empty = true;
     DIR *entries = opendir(dir);
     if (entries == NULL) return true; /* The first write to the folder will report the error. */
@@ -124,7 +126,7 @@ int dev_folder_open(struct dev *dev)
                 "the cluster in %s uses port %llu; use --fresh to delete it and start over",
                 cli->dir, (unsigned long long)old.port);
         if (options->fronts == 0) dev->cluster.fronts_count = old.fronts_count;
-    } else if (!folder_empty(cli->dir)) {
+    } else if (!folder_empty(cli->dir) && !(drill_is_active() && drill_is_folder(cli->dir))) {
         return cli_fail(EXIT_USAGE, "%s is not empty, and has no `parley dev` cluster", cli->dir);
     }
     return 0;
@@ -198,8 +200,9 @@ int dev_check_configuration(const struct dev *dev)
 {
     char scratch[PATH_BYTES];
     struct dev trial = *dev;
-    snprintf(scratch, sizeof(scratch), "%s/XXXXXX", dev->dir);
-    if (mkdtemp(scratch) == NULL) return cli_fail(EXIT_USAGE, "%s: %s", dev->dir, strerror(errno));
+    snprintf(scratch, sizeof(scratch), "%s/" SCRATCH, dev->dir);
+    (void)cli_remove_tree(scratch); /* An interrupted command may have left it. */
+    if (mkdir(scratch, 0700) != 0) return cli_fail(EXIT_USAGE, "%s: %s", dev->dir, strerror(errno));
     trial.dir = scratch;
     trial.trial = true;
     int rv = dev_folder_write(&trial);

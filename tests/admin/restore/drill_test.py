@@ -186,6 +186,15 @@ class Drill(DrillCase):
         self.assertFalse(listening(at(1)))
         result.want("Ctrl-C", -signal.SIGINT, "interrupted")
 
+    def test_a_killed_drill_does_not_block_the_next_one(self) -> None:
+        cli("backup", "backups").ok()
+        self.stop()
+        run("strace", "-qq", "-e", "fsync", "-e", "inject=fsync:signal=KILL", BUILD / "parley", "restore", "backups",
+            "--drill", *DRILL, "--port", PORT).want("killed while it checks its settings", -signal.SIGKILL)
+        self.drill("backups").ok()
+        self.parley("dev", "--stop", *DRILL).ok()
+        self.assertFalse(Path("dev").exists())
+
     def test_it_never_mixes_with_a_real_cluster(self) -> None:
         self.alice.send(CHAT, "saved")
         cli("user", "add", "Ana", "--url", f"http://{at(1001)}").ok()
