@@ -15,6 +15,7 @@
 #include "admin/backup/remote.h"
 #include "admin/backup/repository/bucket_rules.h"
 #include "admin/backup/repository/erasure.h"
+#include "admin/backup/repository/head.h"
 #include "admin/backup/repository/repository.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
@@ -268,6 +269,8 @@ static int backup_make(struct job *job)
     if (rv != 0) return rv;
     rv = revocations_update(folder, job->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT,
                             &time_ms);
+    /* The service keeps a head in the repository, but it may not be running. */
+    if (rv == 0 && job->repository.id != 0) rv = head_store_if_missing(folder, &job->survey.map);
     if (rv == 0) rv = at_rest_write(folder, at_rest_is_on(&job->survey));
     if (rv == 0) rv = copy_rows(job);
     int objects_rv = rv == 0 ? copy_objects(job) : 0;

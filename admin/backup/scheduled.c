@@ -93,6 +93,8 @@ int scheduled_repository_open(const struct backup_folder *folder, struct reposit
 {
     int rv = repository_load(folder, out);
     if (rv != 0 || out->id != 0) return rv;
+    const char *place = repository_replaced_by(folder);
+    if (place != NULL) return cli_fail(EXIT_FAILED, REPOSITORY_MOVED, folder->path, place);
     rv = repository_recall(folder, out);
     if (rv != 0 || out->id == 0) return rv;
     fprintf(stderr, "parley: warning: the repository %s was emptied or damaged; filling it again\n",

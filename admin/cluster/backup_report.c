@@ -55,14 +55,12 @@ static bool is_retired(struct task *task, json_t *all, const json_t *record)
     return memchr(members, (int)machine, client_members(task->client, members)) == NULL;
 }
 
-json_t *backup_report_read(struct task *task)
+json_t *backup_report_read(struct task *task, const json_t *damage)
 {
     json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
     json_t *backups = db_json(task, json_array());
     const char *name;
     int64_t newest_ms = 0;
-    json_t *damage = NULL;
-    (void)!health_report_read(task, REPORT_BACKUP_DAMAGED, &damage);
     json_object_foreach(all, name, record)
     {
         if ((uint64_t)health_number(record, "cluster") != client_cluster(task->client))
@@ -78,8 +76,11 @@ json_t *backup_report_read(struct task *task)
         json_t *shown = json_copy(record);
         bool damaged = is_damaged(damage, record);
         json_object_set_new(shown, "damaged", json_boolean(damaged));
-        json_object_set_new(shown, "loss_ms",
-                            json_integer(damaged ? env_wall_ms(task->env) : loss_ms(task, record)));
+        json_object_set_new(
+            shown, "loss_ms",
+            json_integer(damaged || json_object_get(record, BACKUP_REPLACED_BY) != NULL
+                             ? env_wall_ms(task->env)
+                             : loss_ms(task, record)));
         int64_t restored_ms = 0;
         (void)!backup_check_read(task, (uint64_t)health_number(record, "repository"),
                                  BACKUP_RESTORED, &restored_ms);
@@ -100,6 +101,16 @@ json_t *backup_report_read(struct task *task)
     return backups;
 }
 
+static void print_replaced(const json_t *backup)
+{
+    struct slice host = json_member_slice(backup, "host");
+    printf("the backups have moved from ");
+    output_escaped(json_member_slice(backup, "folder"));
+    if (host.len > 0) printf(" on ");
+    output_escaped(host);
+    printf("; erased data stays there until you delete that folder\n");
+}
+
 void backup_report_print(const json_t *backups)
 {
     char time[DATE_TEXT_BYTES];
@@ -107,6 +118,10 @@ void backup_report_print(const json_t *backups)
         const json_t *backup = json_array_get(backups, i);
         struct slice host = json_member_slice(backup, "host");
         int64_t omitted = health_number(backup, "uploads_omitted");
+        if (json_object_get(backup, BACKUP_REPLACED_BY) != NULL) {
+            print_replaced(backup);
+            continue;
+        }
         printf("last backup: %s, in ", date_text(health_number(backup, "time_ms"), time));
         output_escaped(json_member_slice(backup, "folder"));
         if (host.len > 0) printf(" on ");

@@ -10,10 +10,13 @@
 #define BACKUP_NEEDS_COLD_MS "needs_cold_since_ms"
 
 /* The end of a sentence about a backup. It takes PLURAL(count). */
+/* In the record of a folder: the place to which the backups have moved from there. */
+#define BACKUP_REPLACED_BY "replaced_by"
 #define BACKUP_OMITS "leaves out %" PRIu64 " upload%s in S3: a restore needs that bucket too\n"
 
-/* Return an array, which the task owns, with the last backup in each folder that is in use. */
-json_t *backup_report_read(struct task *task);
+/* Return an array, which the task owns, with the last backup in each folder that is in use.
+ * `damage` is the report REPORT_BACKUP_DAMAGED, or NULL. */
+json_t *backup_report_read(struct task *task, const json_t *damage);
 void backup_report_print(const json_t *backups); /* `backups` is borrowed, and may be NULL. */
 /* Print only when erased data leaves each folder. */
 void backup_report_print_erasure(const json_t *backups);

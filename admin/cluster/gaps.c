@@ -2,6 +2,7 @@
 #include "admin/cluster/gaps.h"
 
 #include "admin/cli/output.h"
+#include "admin/cluster/backup_report.h"
 #include "chatd/health/records.h"
 #include "chatd/proto/json.h"
 #include "raft/client/layout.h"
@@ -21,12 +22,16 @@ static void add_gap(json_t *gaps, const char *name, const char *summary, json_t 
 
 static json_t *check_backup(const json_t *backups)
 {
-    const char *advice = json_array_size(backups) == 0
-                             ? "there is no backup: see `parley backup init --help`"
-                             : "the backups are on the cluster's own machines: move them to a "
-                               "bucket or a network mount";
+    const char *advice = "there is no backup: see `parley backup init --help`";
+    bool is_off_site = false;
     for (size_t i = 0; i < json_array_size(backups); i++) {
         const json_t *backup = json_array_get(backups, i);
+        if (json_object_get(backup, BACKUP_REPLACED_BY) != NULL) continue;
+        is_off_site |= health_flag(backup, "off_site");
+        if (!is_off_site)
+            advice =
+                "the backups are on the cluster's own machines: move them to a bucket or a network "
+                "mount";
         if (!health_flag(backup, "off_site")) continue;
         if (health_number(backup, "loss_ms") > LOSS_MS_MAX)
             advice =

@@ -393,7 +393,10 @@ static int run(struct cli *cli)
     bool linked = count > 0 && views[partition_of(slice_str(HEALTH_STREAM), count)].leader != 0 &&
                   cli_open(cli, &link, false) == 0;
     if (linked) conditions_read_stored(cli, &link, &facts);
-    json_t *backups = linked && facts.reports != NULL ? backup_report_read(link.task) : NULL;
+    json_t *backups =
+        linked && facts.reports != NULL
+            ? backup_report_read(link.task, json_object_get(facts.reports, REPORT_BACKUP_DAMAGED))
+            : NULL;
     bool healthy = true;
     conditions_check(&facts, note_fault, &healthy);
     if (output_is_json())

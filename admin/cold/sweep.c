@@ -233,7 +233,7 @@ static int check_backup(const struct sweep *sweep)
 static int check_older_backups(const struct sweep *sweep)
 {
     char age[DATE_TEXT_BYTES];
-    const json_t *folders = backup_report_read(sweep->task);
+    const json_t *folders = backup_report_read(sweep->task, NULL);
     for (size_t i = 0; i < json_array_size(folders) && !sweep->options->force; i++) {
         const json_t *folder = json_array_get(folders, i);
         int64_t oldest_ms = json_integer_value(json_object_get(folder, BACKUP_NEEDS_COLD_MS));

@@ -26,7 +26,7 @@ static void print_result(const struct erasure *erasure, const struct person_view
                   who, PLURAL(erasure->messages_count), PLURAL(erasure->reactions_count),
                   PLURAL(erasure->files_count), date_text(until_ms, until));
     free(who);
-    if (!output_is_json()) backup_report_print_erasure(backup_report_read(erasure->task));
+    if (!output_is_json()) backup_report_print_erasure(backup_report_read(erasure->task, NULL));
     /* These warnings are printed with --json too. */
     if (erasure->held_count > 0)
         fprintf(stderr,

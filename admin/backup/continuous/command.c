@@ -178,8 +178,10 @@ static int serve(struct service *service, struct continuous_writer *writer)
         due_ms = now_ms + service->every_ms;
         service->working_since_ms = now_ms;
         rv = continuous_write(writer);
-        /* If that was slow, another member may have taken over and started the jobs. */
-        if (is_writer(service, group)) schedule_start(&service->schedule, service->cli, writer);
+        /* If that was slow, another member may have taken over and started the jobs. The jobs also
+         * read the recovery file again. */
+        if (is_writer(service, group) && settings_hash() == service->settings_hash)
+            schedule_start(&service->schedule, service->cli, writer);
         if (rv == 0) note_success(service, writer);
         if (rv == 0) rv = continuous_tidy(writer, due_ms);
         service->working_since_ms = 0;

@@ -16,7 +16,10 @@ enum {
     /* The first retry comes after this fraction of a job's interval. A damaged backup is thus
      * verified again after the next hourly backup has repaired it. */
     RETRY_DIVISOR = 24,
-    DOUBLINGS_MAX = 5,
+    DOUBLINGS_MAX = 12,
+    /* While nothing can be stored without a backup, the first retry comes after this many segments.
+     */
+    URGENT_RETRY_ROUNDS = 2,
     DRILL_PAUSE_MS = 12 * 3600 * 1000, /* More frequent verifications get no drill of their own. */
     DRILL_PORT_MIN = 17300,            /* Above the nodes' ports of an operator's drill. */
     DRILL_PORTS = 400,
@@ -39,7 +42,12 @@ static bool may_start(const struct round *round, enum schedule_kind kind, int64_
 {
     const struct schedule_job *job = &round->schedule->jobs[kind];
     unsigned doublings = MIN(MAX(job->runs_count, 1) - 1, DOUBLINGS_MAX);
-    int64_t pause_ms = MIN((every_ms << doublings) / RETRY_DIVISOR, every_ms);
+    /* If a successful backup has not helped twice, as when the disks are full, more will not. */
+    bool is_urgent = kind == JOB_BACKUP && round->writer->capture.needs_backup &&
+                     (job->succeeded_ms != job->started_ms || job->runs_count == 1);
+    int64_t first_ms = is_urgent ? URGENT_RETRY_ROUNDS * (int64_t)round->writer->every_ms
+                                 : every_ms / RETRY_DIVISOR;
+    int64_t pause_ms = MIN(first_ms << doublings, every_ms);
     return job->pid == 0 && (job->runs_count == 0 || has_passed(round, job->started_ms, pause_ms));
 }
 
@@ -62,8 +70,11 @@ static void start_backup(const struct round *round)
     bool is_due = imaxabs(env_wall_ms(round->task->env) - round->writer->backup_ms) >= every_ms &&
                   has_passed(round, job->succeeded_ms, every_ms);
     /* Extra backups count as retries, so a writer that never catches up causes only a few. */
-    if (job->succeeded_ms == job->started_ms && has_passed(round, job->started_ms, every_ms))
+    bool has_helped = round->writer->is_writing || has_passed(round, job->started_ms, every_ms);
+    if ((job->succeeded_ms == job->started_ms && has_helped) ||
+        round->schedule->repository != round->writer->repository)
         job->runs_count = 0;
+    round->schedule->repository = round->writer->repository;
     if ((is_due || round->writer->capture.needs_backup) &&
         round->schedule->jobs[JOB_FORGET].pid == 0 && may_start(round, JOB_BACKUP, every_ms))
         start(round, JOB_BACKUP, &(struct spawn_request){.words = {"backup"}});

@@ -36,7 +36,8 @@ struct schedule {
     /* The last segment when the revocations were last started, and when they last succeeded. */
     uint32_t started_id, recorded_id;
     uint64_t idle_reported_ms;
-    bool must_forget; /* A verification has succeeded, and the deletion has not yet. */
+    uint64_t repository; /* The one to which the last backup went. */
+    bool must_forget;    /* A verification has succeeded, and the deletion has not yet. */
 };
 
 /* Collect the jobs that have ended, and finish a verification. Call this often on every machine. */

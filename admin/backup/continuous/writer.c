@@ -206,7 +206,9 @@ static int follow_repository(struct continuous_writer *writer,
                        writer->backup_ms != writer->progress.backup_ms ||
                        imaxabs(wall_ms - writer->written_ms) > RECHECK_MS;
     writer->written_ms = wall_ms;
-    if (writer->head.name[0] != '\0' && now_ms >= writer->read_back_ms) {
+    /* A new backup may be the first in a repository that was emptied. */
+    bool is_new = writer->backup_ms != writer->progress.backup_ms && !writer->capture.needs_backup;
+    if (writer->head.name[0] != '\0' && (is_new || now_ms >= writer->read_back_ms)) {
         writer->read_back_ms = now_ms + HEAD_ROUNDS * writer->every_ms;
         if (!head_is_stored(folder, &writer->head)) writer->check_ms = writer->renewal_ms = 0;
     }

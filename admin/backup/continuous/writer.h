@@ -22,13 +22,13 @@ struct continuous_writer {
     bool is_informed, is_writing;
     int64_t backup_ms; /* The time of the cluster's last backup in the repository, or 0. */
     struct backup_progress progress;
-    const struct survey *survey; /* As given to continuous_open. */
+    const struct survey *survey; /* These two are as given to continuous_open. */
+    uint64_t every_ms;
     bool needs_init; /* After continuous_open has failed: the folder is not a repository yet. */
     struct capture capture; /* The fields after this one are private. */
     int64_t written_ms;     /* The wall clock at the last continuous_write. */
     struct segment_list obsolete;
     struct repository_head head;
-    uint64_t every_ms;
     /* The event loop's times at which to check the repository, read the head back, and renew it. */
     uint64_t check_ms, read_back_ms, renewal_ms;
 };

@@ -99,8 +99,9 @@ int head_store(const struct backup_folder *folder, uint64_t renewal_ms, const st
     struct env *env = folder->link->env;
     struct buf *bytes = task_buf(folder->link->task);
     const char *dir = path_of(folder, "");
+    int64_t time_ms = renewal_ms > 0 ? env_wall_ms(env) : 0; /* Any lease counts as newer. */
     CHECK(renewal_ms <= RENEWAL_MS_MAX);
-    snprintf(next.name, sizeof(next.name), "%014" PRId64 "-%08" PRIx32 SUFFIX, env_wall_ms(env),
+    snprintf(next.name, sizeof(next.name), "%014" PRId64 "-%08" PRIx32 SUFFIX, time_ms,
              (uint32_t)env_random(env));
     snprintf(next.subfolder, sizeof(next.subfolder), "%s", folder->path + folder->root_len);
     buf_u32(bytes, VERSION);
@@ -114,8 +115,17 @@ int head_store(const struct backup_folder *folder, uint64_t renewal_ms, const st
         err = backup_file_save(folder->env, dir, path_of(folder, next.name), &folder->named_key,
                                buf_bytes(bytes));
     if (err == 0) *head = next;
-    if (err == 0) err = delete_earlier(folder, previous.name, next.name);
+    if (err == 0 && renewal_ms > 0) err = delete_earlier(folder, previous.name, next.name);
     return err == 0 ? 0 : folder_fail(folder, dir, err);
+}
+
+int head_store_if_missing(const struct backup_folder *folder, const struct identity *map)
+{
+    json_t *names = db_json(folder->link->task, json_object());
+    int err = list_into(folder, path_of(folder, ""), names);
+    if (err != 0) return folder_fail(folder, path_of(folder, ""), err);
+    return json_object_size(names) > 0 ? 0
+                                       : head_store(folder, 0, map, &(struct repository_head){0});
 }
 
 bool head_is_stored(const struct backup_folder *folder, const struct repository_head *head)
@@ -139,18 +149,19 @@ static const char *newest_of(json_t *names)
     return newest;
 }
 
-/* Set *advanced as soon as there is a head or a segment that `names` lacks. With neither a head nor
- * a segment, this does not wait. Returns 0 or an ERR_*. */
+/* Set *advanced as soon as there is a head or a segment that `names` lacks. With neither a lease
+ * nor a segment, this does not wait. Returns 0 or an ERR_*. */
 static int watch(const struct backup_folder *root, const struct head_content *head, json_t *names,
                  bool *advanced)
 {
     const char *segments = task_format(root->link->task, "%s%.*s/continuous", root->path,
                                        (int)head->subfolder.len, (const char *)head->subfolder.data)
                                .data;
-    uint64_t duration_ms = head->renewal_ms * 3 / 2;
+    uint64_t duration_ms = (head->renewal_ms > 0 ? head->renewal_ms : HEADLESS_RENEWAL_MS) * 3 / 2;
+    const size_t heads_count = json_object_size(names);
     int err = list_into(root, segments, names);
     const size_t count = json_object_size(names);
-    if (count == 0) return err;
+    if (count == heads_count && (head->renewal_ms == 0 || count == 0)) return err;
     output_note("parley: watching %s for %s, in case a cluster still writes to it\n", root->path,
                 DURATION_TEXT((int64_t)duration_ms));
     for (unsigned i = 0; i < POLLS && err == 0 && !*advanced; i++) {
@@ -173,12 +184,12 @@ static void read_nodes(struct task *task, const struct head_content *head, struc
     }
 }
 
-/* Without a head, any segments go to the newest month. */
+/* Without a lease, any segments go to the newest month. */
 static int assume_head(const struct backup_folder *root, struct head_content *head)
 {
     struct series series = {0};
     int rv = series_list(root, &series);
-    head->renewal_ms = HEADLESS_RENEWAL_MS;
+    head->renewal_ms = 0;
     if (rv == 0 && series.count > 0)
         head->subfolder = task_format(root->link->task, "/%s", series.names[series.count - 1]);
     free(series.names);
@@ -186,7 +197,7 @@ static int assume_head(const struct backup_folder *root, struct head_content *he
 }
 
 int head_require_silence(const struct backup_folder *folder, const char *advice,
-                         struct identity *writer)
+                         struct identity *writer, bool *had_lease)
 {
     struct backup_folder root = *folder;
     struct head_content head = {.renewal_ms = DEFAULT_RENEWAL_MS,
@@ -196,12 +207,13 @@ int head_require_silence(const struct backup_folder *folder, const char *advice,
     series_leave_month(&root);
     int err = list_into(&root, path_of(&root, ""), names);
     const char *newest = newest_of(names);
-    int rv = err == 0 && newest == NULL && repository_exists(&root) ? assume_head(&root, &head) : 0;
-    if (rv != 0) return rv;
     if (err == 0 && newest != NULL) err = load(&root, newest, &head);
+    *had_lease = newest != NULL && head.renewal_ms > 0;
+    int rv = err == 0 && !*had_lease && repository_exists(&root) ? assume_head(&root, &head) : 0;
+    if (rv != 0) return rv;
     if (err == 0 || folder_is_damage(&root, err)) err = watch(&root, &head, names, &advanced);
     if (err != 0) return folder_fail(&root, path_of(&root, ""), err);
-    if (writer != NULL) read_nodes(folder->link->task, &head, writer);
+    read_nodes(folder->link->task, &head, writer);
     return advanced ? cli_fail(EXIT_FAILED, HEAD_RUNNING ", and has just written to %s. %s",
                                root.path, advice)
                     : 0;

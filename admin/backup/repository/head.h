@@ -25,12 +25,16 @@ struct repository_head {
  * the nodes of `map`. Delete the earlier heads. */
 MUST_CHECK int head_store(const struct backup_folder *folder, uint64_t renewal_ms,
                           const struct identity *map, struct repository_head *head);
+/* Unless there is a head, store one that only lists the nodes. It promises nothing, so it is not a
+ * lease. */
+MUST_CHECK int head_store_if_missing(const struct backup_folder *folder,
+                                     const struct identity *map);
 /* Whether the head can be read back. This prints nothing. */
 bool head_is_stored(const struct backup_folder *folder, const struct repository_head *head);
-/* Fail if a cluster still writes to the repository that has `folder`. If there is a head, this
- * takes one and a half times its interval. The error ends with `advice`. If `writer` is not NULL,
- * it must be zeroed, and gets the cluster's id and the nodes' client addresses from the head. */
+/* Fail if a cluster still writes to the repository that has `folder`. With a lease, this takes one
+ * and a half times its interval, and sets *had_lease. The error ends with `advice`. `writer` must
+ * be zeroed, and gets the cluster's id and the nodes' client addresses from the head. */
 MUST_CHECK int head_require_silence(const struct backup_folder *folder, const char *advice,
-                                    struct identity *writer);
+                                    struct identity *writer, bool *had_lease);
 
 #endif /* ADMIN_BACKUP_REPOSITORY_HEAD_H_ */

@@ -7,8 +7,10 @@
  * With --new-key, the key is first written to NEXT_KEY_FILE. It replaces KEY_FILE only once the new
  * folder works, so a failure leaves the scheduled backups running. */
 #include <errno.h>
+#include <fcntl.h>
 #include <openssl/rand.h>
 #include <stdlib.h>
+#include <sys/file.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -24,6 +26,8 @@
 #include "admin/cli/prompt.h"
 #include "admin/cli/survey.h"
 #include "admin/cluster/advice.h"
+#include "admin/cluster/backup_report.h"
+#include "admin/cluster/conditions.h"
 #include "chatd/db/cluster.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
@@ -55,6 +59,7 @@ static const struct command_option OPTIONS[] = {
 };
 
 struct init {
+    const struct cli *cli;
     struct task *task;
     struct init_options options;
     bool named; /* FOLDER was given. */
@@ -72,10 +77,22 @@ struct init {
 
 /* ---- checking ---- */
 
+/* Two runs on one machine take turns. The lock ends with the process. */
+static void lock_machine(void)
+{
+    char dir[CLI_PATH_BYTES];
+    int fd = open(machine_path("", dir), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        output_note("parley: waiting for another `parley backup init` to finish\n");
+        (void)flock(fd, LOCK_EX);
+    }
+}
+
 static int connect_to_own(struct cli *cli)
 {
     struct survey survey;
     int rv = machine_require_own(cli, "this machine cannot schedule its backups");
+    if (rv == 0) lock_machine();
     if (rv == 0) rv = survey_one_cluster(cli, &survey);
     if (rv != 0) return rv;
     bool restoring = survey.restoring;
@@ -192,7 +209,10 @@ static int take_over(const struct init *init, const char *problem)
             "expire.",
             problem) != 0)
         return EXIT_FAILED;
-    return is_foreign ? head_require_silence(&init->folder, "Use another folder", NULL) : 0;
+    if (!is_foreign) return 0;
+    struct identity *writer = task_alloc(init->task, sizeof(*writer));
+    rv = head_require_silence(&init->folder, "Use another folder", writer, &(bool){false});
+    return rv != 0 ? rv : ownership_require_majority_lost(init->cli, writer, "Use another folder");
 }
 
 static int check_owner(struct init *init)
@@ -201,6 +221,10 @@ static int check_owner(struct init *init)
     const struct repository *repository = &init->repository;
     if (init->needs_new_key && (init->last_writer != 0 || repository->generation > 0))
         return cli_fail(EXIT_FAILED, "%s has backups without a key: use another folder", path);
+    /* Only a machine that uses the newer place can leave a pointer there. */
+    const char *place = repository_replaced_by(&init->folder);
+    if (place != NULL && (init->old_folder == NULL || !scheduled_is_folder(init->task, place)))
+        return cli_fail(EXIT_FAILED, REPOSITORY_MOVED, path, place);
     int rv = repository_recall(&init->folder, &init->repository);
     if (rv != 0 || (repository->id != 0 && repository->cluster == 0)) return rv;
     if (repository->generation == 0 && init->last_writer != 0 &&
@@ -291,11 +315,14 @@ static int replace_key(struct init *init)
 static int record_repository(struct init *init, bool has_own_backup)
 {
     json_t *facts = has_own_backup ? repository_recorded(&init->folder, &init->repository) : NULL;
-    if (json_is_text(json_object_get(facts, "keep"), init->repository.keep)) return 0;
-    int rv = facts != NULL ? erasure_forecast(&init->folder, &init->rules, true, facts) : 0;
+    if (json_is_text(json_object_get(facts, "keep"), init->repository.keep) &&
+        json_object_get(facts, BACKUP_REPLACED_BY) == NULL)
+        return 0;
+    if (facts == NULL) facts = db_json(init->task, json_object());
+    json_object_set_new(facts, BACKUP_REPLACED_BY, json_null());
+    int rv = erasure_forecast(&init->folder, &init->rules, true, facts);
     if (rv != 0) return rv;
-    int err = repository_record(&init->folder, &init->repository,
-                                facts != NULL ? json_incref(facts) : json_object());
+    int err = repository_record(&init->folder, &init->repository, json_incref(facts));
     return err == 0 ? 0
                     : cli_fail(EXIT_FAILED, "cannot record the repository in the cluster: %s",
                                err_text(err));
@@ -312,18 +339,17 @@ static int save_identity(struct init *init)
     bool owned = old.cluster == new->cluster;
     int rv = owned || old.cluster == 0 ? 0 : ownership_end(&init->folder, old.cluster);
     /* If the backups return to an earlier folder, a new identity cancels its pointer. */
-    if (rv == 0 && owned && init->old_folder != NULL)
-        rv = successor_read(&init->folder, &successor);
+    if (rv == 0 && owned) rv = successor_read(&init->folder, &successor);
     if (rv == 0 && (!owned || strcmp(old.keep, new->keep) != 0 || successor != NULL))
         rv = repository_save(&init->folder, new);
     return rv != 0 ? rv : record_repository(init, owned && init->last_writer != 0);
 }
 
-static int print_result(const struct init *init, const struct cli *cli)
+static int print_result(const struct init *init)
 {
     const char *key = init->options.folder.key, *keep = thinning_text(init->task, &init->rules);
     const char *recovery = machine_path(RECOVERY_FILE, task_alloc(init->task, CLI_PATH_BYTES));
-    bool objects = scheduled_bucket_settings(init->task, cli)[0] != '\0';
+    bool objects = scheduled_bucket_settings(init->task, init->cli)[0] != '\0';
     json_t *result = db_json(
         init->task, json_pack("{s:o, s:o, s:s, s:b, s:b, s:o}", "folder",
                               json_of_text(slice_str(init->folder.path)), "key",
@@ -354,26 +380,34 @@ static int print_result(const struct init *init, const struct cli *cli)
     return 0;
 }
 
+static int leave_old_folder(struct init *init, struct cli_link *link)
+{
+    successor_record(link, init->folder.path);
+    int err = repository_record_move(init->task, init->old_folder, init->folder.path);
+    if (err != 0)
+        return cli_fail(EXIT_FAILED,
+                        "cannot record the move in the cluster: %s; run this command again",
+                        err_text(err));
+    if (conditions_reported(link, REPORT_BACKUP_DAMAGED, init->old_folder))
+        conditions_clear(link, REPORT_BACKUP_DAMAGED);
+    return keep_old(init, RECOVERY_FILE, &init->old_file);
+}
+
 static int switch_to_folder(struct init *init, struct cli_link *link)
 {
     int rv = init->needs_new_key ? create_key(init) : 0;
     if (rv == 0) rv = save_identity(init);
-    if (rv == 0 && init->old_folder != NULL) {
-        successor_record(link, init->folder.path);
-        rv = keep_old(init, RECOVERY_FILE, &init->old_file);
-    }
+    if (rv == 0 && init->old_folder != NULL) rv = leave_old_folder(init, link);
     if (rv == 0 && init->options.new_key) rv = replace_key(init);
-    if (rv == 0)
-        rv = recovery_file_write(init->task, init->folder.path, &init->options.folder,
-                                 init->schedule);
-    if (rv == 0 && init->old_folder != NULL) repository_record_unused(init->task, init->old_folder);
-    return rv;
+    return rv != 0 ? rv
+                   : recovery_file_write(init->task, init->folder.path, &init->options.folder,
+                                         init->schedule);
 }
 
 static int run(struct cli *cli)
 {
     const struct init_options *given = cli->options;
-    struct init init = {.options = *given, .named = cli->words[0] != NULL};
+    struct init init = {.cli = cli, .options = *given, .named = cli->words[0] != NULL};
     int rv = thinning_parse_option(given->keep, &init.rules);
     if (rv == 0) rv = connect_to_own(cli);
     if (rv != 0) return rv;
@@ -387,7 +421,7 @@ static int run(struct cli *cli)
     if (rv == 0) rv = check_bucket_rules(&init);
     if (rv == 0 && given->keep[0] == '\0') inherit_rules(&init);
     if (rv == 0) rv = switch_to_folder(&init, cli->link);
-    if (rv == 0) rv = print_result(&init, cli);
+    if (rv == 0) rv = print_result(&init);
     folder_close(&init.folder);
     return rv;
 }

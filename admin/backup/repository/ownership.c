@@ -1,9 +1,11 @@
 /* admin/backup/repository/ownership.c -- see ownership.h. */
 #include "admin/backup/repository/ownership.h"
 
+#include "admin/backup/repository/head.h"
 #include "admin/backup/repository/successor.h"
 #include "admin/backup/series.h"
 #include "admin/cli/dates.h"
+#include "admin/cli/survey.h"
 #include "admin/cluster/backups/progress.h"
 #include "admin/cluster/bootstrap.h"
 #include "chatd/db/cluster.h"
@@ -36,6 +38,35 @@ int ownership_end(const struct backup_folder *root, uint64_t cluster)
     if (rv != 0 || lost) return rv;
     int err = backup_file_save(root->env, dir, path, &root->named_key, slice_str("1"));
     return err == 0 ? 0 : folder_fail(root, path, err);
+}
+
+static bool is_new_node(const struct cli *cli, const struct env_address *address)
+{
+    for (unsigned i = 0; i < cli->nodes_count; i++)
+        if (strcmp(ADDRESS_TEXT(&cli->nodes[i]), ADDRESS_TEXT(address)) == 0) return true;
+    return false;
+}
+
+int ownership_require_majority_lost(const struct cli *cli, const struct identity *map,
+                                    const char *advice)
+{
+    struct cli old = {.tls = cli->tls, .pinned = map->cluster};
+    struct survey survey;
+    for (unsigned i = 0; i < map->nodes_count; i++)
+        if (!is_new_node(cli, &map->nodes[i].client))
+            old.nodes[old.nodes_count++] = map->nodes[i].client;
+    if (old.nodes_count == 0) return 0;
+    int rv = survey_ask(&old, &survey);
+    if (rv != 0) return rv;
+    unsigned running = 0;
+    for (unsigned i = 0; i < old.nodes_count; i++)
+        running += survey.nodes[i].tree != NULL && survey.nodes[i].cluster == map->cluster &&
+                   json_object_get(survey.nodes[i].tree, "superseded") == NULL;
+    survey_free(&survey);
+    if (2 * running <= map->nodes_count) return 0;
+    return cli_fail(EXIT_FAILED,
+                    HEAD_RUNNING ", and may have newer data: %u of its %u nodes respond. %s",
+                    running, map->nodes_count, advice);
 }
 
 void ownership_inherit(const struct backup_folder *folder, uint64_t predecessor)

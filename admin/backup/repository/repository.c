@@ -160,6 +160,36 @@ static int delete_oldest_record(struct task *task)
     return oldest == NULL ? ERR_NO_LEADER : record_write(task, RECORD_BACKUP_FOLDER, oldest, NULL);
 }
 
+static bool is_of_this_cluster(struct task *task, const json_t *record)
+{
+    return (uint64_t)health_number(record, "cluster") == client_cluster(task->client);
+}
+
+/* All local folders at one path count as one place, because the machines share a recovery file. */
+const char *repository_replaced_by(const struct backup_folder *folder)
+{
+    struct task *task = folder->link->task;
+    json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
+    const char *name;
+    json_object_foreach(all, name, record)
+    {
+        const char *place = json_string_value(json_object_get(record, BACKUP_REPLACED_BY));
+        if (place != NULL && is_of_this_cluster(task, record) &&
+            json_is_text(json_object_get(record, "folder"), path_in(folder, "")))
+            return place;
+    }
+    return NULL;
+}
+
+static void mark_replaced(json_t *record, const char *place)
+{
+    json_object_set_new(record, BACKUP_REPLACED_BY, json_of_text(slice_str(place)));
+    json_object_set_new(record, "erased_by_ms", json_null());
+    json_object_set_new(record, "erasure",
+                        json_string("another repository has replaced this folder, so erased "
+                                    "data stays until you delete it"));
+}
+
 int repository_record(const struct backup_folder *folder, const struct repository *repository,
                       json_t *facts)
 {
@@ -177,25 +207,47 @@ int repository_record(const struct backup_folder *folder, const struct repositor
     if (repository->id != 0) json_object_set_new(facts, "keep", json_string(repository->keep));
     json_object_set_new(facts, "mount", json_of_text(folder_mount(folder)));
     if (host[0] != '\0') json_object_set_new(facts, "machine", json_of_uint(machine_number()));
+    /* A backup may end after a move. */
+    const char *place = json_object_get(facts, BACKUP_REPLACED_BY) == NULL && repository->id != 0
+                            ? repository_replaced_by(folder)
+                            : NULL;
+    json_object_del(facts, BACKUP_REPLACED_BY);
+    if (place != NULL) mark_replaced(facts, place);
     int err = record_write(task, RECORD_BACKUP_FOLDER, name, facts);
     if (err == ERR_TOO_BIG && (err = delete_oldest_record(task)) == 0)
         err = record_write(task, RECORD_BACKUP_FOLDER, name, facts);
     return err;
 }
 
-void repository_record_unused(struct task *task, const char *path)
+int repository_record_move(struct task *task, const char *old, const char *place)
 {
     json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
-    const char *name;
+    const char *name, *skipped = old;
+    int err = all == NULL ? ERR_NO_LEADER : 0;
+    /* This machine may have missed an earlier move, whose target is then replaced too. */
     json_object_foreach(all, name, record)
     {
-        if (!json_is_text(json_object_get(record, "folder"), path)) continue;
-        json_object_set_new(record, "erased_by_ms", json_null());
-        json_object_set_new(record, "erasure",
-                            json_string("another repository has replaced this folder, so erased "
-                                        "data stays until you delete it"));
-        (void)!record_write(task, RECORD_BACKUP_FOLDER, name, record);
+        if (is_of_this_cluster(task, record) &&
+            json_is_text(json_object_get(record, "folder"), old) &&
+            json_object_get(record, BACKUP_REPLACED_BY) != NULL)
+            skipped = task_copy(task, json_member_slice(record, BACKUP_REPLACED_BY)).data;
     }
+    json_object_foreach(all, name, record)
+    {
+        const json_t *folder = json_object_get(record, "folder");
+        const json_t *successor = json_object_get(record, BACKUP_REPLACED_BY);
+        bool is_old =
+            json_is_text(folder, old) || json_is_text(folder, skipped) || successor != NULL;
+        if (err != 0 || !is_old || !is_of_this_cluster(task, record) ||
+            json_is_text(successor, place))
+            continue;
+        if (json_is_text(folder, place))
+            json_object_del(record, BACKUP_REPLACED_BY);
+        else
+            mark_replaced(record, place);
+        err = record_write(task, RECORD_BACKUP_FOLDER, name, record);
+    }
+    return err;
 }
 
 /* ---- comparing the two ---- */
@@ -287,7 +339,8 @@ int repository_problem(const struct backup_folder *folder, const struct reposito
 
 int repository_check(const struct backup_folder *folder, const struct repository *repository)
 {
-    const char *problem;
+    const char *problem, *place = repository->id != 0 ? repository_replaced_by(folder) : NULL;
+    if (place != NULL) return cli_fail(EXIT_FAILED, REPOSITORY_MOVED, path_in(folder, ""), place);
     int rv = repository_problem(folder, repository, false, &problem);
     return rv != 0 || problem == NULL
                ? rv

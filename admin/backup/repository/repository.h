@@ -13,6 +13,9 @@
 
 #include "admin/backup/thinning.h"
 
+#define REPOSITORY_MOVED                                                                     \
+    "the cluster's backups have moved from %s to %s: run `parley backup init` with the new " \
+    "recovery file, or repeat it where it was interrupted"
 #define REPOSITORY_MISSING "%s is not a repository yet: run `parley backup init`"
 
 struct repository {
@@ -55,7 +58,8 @@ MUST_CHECK int repository_check(const struct backup_folder *folder,
 MUST_CHECK int repository_check_destination(const struct backup_folder *folder,
                                             const struct repository *repository);
 /* Replace the cluster's record of the folder with `facts`, which is taken. All folders that are no
- * repositories share one record. Returns 0 or an ERR_*. */
+ * repositories share one record. The record of a move stays, unless `facts` has null for it.
+ * Returns 0 or an ERR_*. */
 MUST_CHECK int repository_record(const struct backup_folder *folder,
                                  const struct repository *repository, json_t *facts);
 /* Return the cluster's record of the folder if it is about this repository, or else NULL. */
@@ -63,7 +67,10 @@ json_t *repository_recorded(const struct backup_folder *folder,
                             const struct repository *repository);
 /* Return the rules of the repository that the cluster has used last, or NULL. */
 const char *repository_recorded_rules(struct task *task);
-/* Record that no schedule deletes the backups in `path` any longer. A failure is ignored. */
-void repository_record_unused(struct task *task, const char *path);
+/* Record that `place` replaces the repositories at `old` on all machines, so that nothing writes to
+ * those any longer. Returns 0 or an ERR_*. */
+MUST_CHECK int repository_record_move(struct task *task, const char *old, const char *place);
+/* Return the place that has replaced the folder according to the cluster, or NULL. */
+const char *repository_replaced_by(const struct backup_folder *folder);
 
 #endif /* ADMIN_BACKUP_REPOSITORY_REPOSITORY_H_ */

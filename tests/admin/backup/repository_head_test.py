@@ -42,6 +42,8 @@ class Folder(Machine, MonthlyCase):
         self.writer.kill()
         self.cluster.start(2)
         self.parley("restore", "--nodes", at(2)).want("its node responds", 1, ALIVE, "1 of its 1 nodes")
+        self.cluster.init(at(2), "--partitions", 1)
+        cli("backup", "init", "--yes", env=on_machine_of(2)).want("nor is it robbed", 1, "1 of its 1 nodes")
 
     def test_the_repository_passes_to_the_restored_cluster_and_the_old_one_stops(self):
         self.writer.kill()
@@ -79,6 +81,7 @@ class Folder(Machine, MonthlyCase):
         self.parley("restore", "--nodes", at(2)).ok()
         (marker,) = Path("backups/repository").glob("*.superseded")
         marker.unlink()
+        self.cluster.stop(2)
         self.start()
         self.start_writer("returned").says("belongs to another cluster", "parley backup init")
         self.parley("backup", "init", "--yes").ok()
@@ -100,6 +103,17 @@ class Folder(Machine, MonthlyCase):
         self.assertEqual(self.conditions(), set())
         self.restore()
         self.assertEqual(self.texts(CHAT), ["backed up", "stored", "second", "third"])
+
+    def test_the_service_backs_up_at_once_after_each_loss_and_each_move(self):
+        for number in range(2):
+            with paused(self.writer.pid):
+                shutil.rmtree("backups")
+            until(lambda: self.writer.out.count("backup 1 contains") > number)
+            self.store(f"after loss {number}")
+        cli("backup", "init", "moved", "--new-key").ok()
+        until(lambda: list(Path("moved").glob("*/*.backup")))
+        self.store("after the move")
+        self.assertNotIn("encrypted", self.writer.out)
 
     def test_segments_of_a_lost_backup_do_not_attach_to_the_next_one(self):
         self.store("second", "third")

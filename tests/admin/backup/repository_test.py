@@ -28,6 +28,8 @@ class Repository(MonthlyCase):
 
     def restore_beside(self) -> list[str]:
         self.cluster.start(2)
+        cli("restore", "backups", "--nodes", at(2)).want("even without a service", 1, "1 of its 1 nodes respond")
+        self.stop()
         cli("restore", "backups", "--nodes", at(2)).ok()
         return ["--nodes", at(2)]
 
@@ -211,6 +213,27 @@ class Repository(MonthlyCase):
         cli("backup").ok()
         cli("restore", "own-2", "--dry-run", env=second).want("its successor", 0, "have moved")
 
+    def test_a_machine_that_has_missed_a_move_stops_and_cannot_undo_it(self) -> None:
+        second = self.on_second_machine()
+        cli("backup", "init", "old").ok()
+        cli("backup", "init", "etc/recovery.json", env=second).ok()
+        cli("backup").ok()
+        twice = [self.cluster.spawn(f"init-{n}", self.tested / "parley", "backup", "init", "new") for n in range(2)]
+        for process in twice:
+            process.wait().ok()
+        self.assertEqual(list(Path("new").glob("repository/*.successor")), [])
+        status = cli("status").want("the new place is empty", 0, "have moved from", "there is no backup")
+        self.assertNotIn("would lose the last", status.out)
+        for words in *WRITERS, ["backup", "init"], ["backup", "init", "old", "--yes"]:
+            cli(*words, env=second).want("it is told", 1, "have moved", "recovery file")
+        shutil.copytree("old", "copy")
+        shutil.rmtree("old")
+        cli("backup", env=second).want("it does not fill the old place again", 1, "have moved")
+        os.rename("copy", "old")
+        cli("backup", "init", "old").ok()
+        cli("backup", env=second).ok()
+        self.assertEqual([one.get("replaced_by") for one in cli("status", "--json").json["backups"]], [None])
+
     def test_a_renewed_login_is_used_but_no_file_that_another_machine_names(self) -> None:
         store = StrictS3(self.addCleanup, secret="word")
         Path("login").write_text("parley:word\n")
@@ -249,6 +272,7 @@ class Repository(MonthlyCase):
         self.parley("backup", "init", "backups", *second).want("no flag", 1, "--yes")
         self.parley("backup", "init", "backups", "--yes", *second).want("its rules", 0, "monthly=12")
         self.parley("backup", *second).ok()
+        self.start()
         self.refused("belongs to another cluster", "backups")
 
     def test_the_settings_of_version_0_5_are_converted_and_delete_nothing_early(self) -> None:
