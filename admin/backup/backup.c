@@ -417,7 +417,7 @@ const struct command COMMAND_BACKUP = {
         "may be s3://BUCKET/NAME, and defaults to this machine's repository. On a machine of the "
         "cluster, a backup includes the objects in its S3 buckets, and with a key, the settings in "
         "/etc/parley.",
-    .example = "parley backup /mnt/usb/parley --key /etc/parley/backup.key",
+    .example = "parley backup /media/usb/parley --key /etc/parley/backup.key",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(backup_options, OPTIONS),
     .run = run,

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from archive import Installation
 from features import DIRECT, features, read_chats
-from kit import PORT, TESTED, ClusterCase, at, cli, main, request, run, until
+from kit import PORT, TESTED, ClusterCase, at, cli, main, request, run, until, write_settings
 
 FLOOR, HIGHEST = 14, 15  # Cluster levels.
 

@@ -162,8 +162,7 @@ class Objects(WithBuckets):
         intact = dict(self.cold.objects)
         for store in self.cold, self.files:
             store.objects = {key: content[::-1] for key, content in store.objects.items()}
-        self.back_up().want("damaged objects", 1, "lacks 2 objects", "backup 1 was saved",
-                                     f'"file" in {CHAT}')
+        self.back_up().want("damaged objects", 1, "lacks 2 objects", "backup 1 was saved", f'"file" in {CHAT}')
         self.assertEqual(copies(), [])
         self.verify().want("an incomplete backup", 1, "S3 objects", "lost them too")
         self.cold.objects = intact

@@ -61,7 +61,8 @@ class Rollback(MonthlyCase):
             self.parley(*recover, option, folder).want("the other history", 1, "rolled back")
         self.parley(*recover, "--backup", "backups").want("its own history", 0)
         self.init_repository()
-        self.parley("backup", "revocations").want("where it left the backups' history is unknown", 0, "no backup since it was restored")
+        self.parley("backup", "revocations").want("where it left the backups' history is unknown", 0,
+                                                  "no backup since it was restored")
 
     def test_each_history_keeps_its_own_deletions_when_the_operator_goes_on(self):
         (first,) = Path("backups").glob("2*")

@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from time import gmtime, strftime, time as now
+from unittest import mock
 
 from kit import BUILD, HERE, PORT, TESTED, WORK, User, at, cli, command, lone_node, main, parley, until, zipped
 

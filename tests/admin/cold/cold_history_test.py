@@ -21,7 +21,7 @@ from pathlib import Path
 
 from kit import (BUILD, DATA, HERE, PORT, SOAK, TESTED, WORK, Cluster, User, at, checkpoint, cli, dev_pid, helper,
                  lines, lone_node, main, metric, minio, needs_minio, request, resume_dev, stop_dev, until, watch,
-                 zipped)
+                 write_settings, zipped)
 
 LOGIN = WORK / "s3.login"
 STORE = f"http://127.0.0.1:{PORT + 9}"

@@ -73,7 +73,7 @@ class Preinst(unittest.TestCase):
         self.assertIn("cron.d/backups runs", self.install())
         job.write_text("# parley backup /backup --monthly\n0 * * * * root parley backup /backup --key /key\n")
         self.assertEqual(self.install(), "")
-        for folder, message in ("/srv/secrets", "is /srv/secrets"), ("/etc/parley/", "^$"):
+        for folder, message in ("/var/secrets", "is /var/secrets"), ("/etc/parley/", "^$"):
             (self.root / "etc/parley/backup.env").write_text(f"PARLEY_BACKUP_SETTINGS={folder}\n")
             self.assertRegex(self.install(), message)
 
