@@ -145,6 +145,7 @@ static int daemon_start_node(struct daemon *daemon)
         .disk_id = daemon->disk_id,
         .trust_clock = daemon->config.trust_clock,
         .upgrade_data = daemon->config.upgrade_data,
+        .ntp_confirms = start_ntp_confirms,
         .version = parley_version,
         .replaced = daemon_replaced,
         .arg = daemon};

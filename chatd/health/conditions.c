@@ -13,6 +13,8 @@ enum {
     BACKUP_AGE_MS_MAX = 36 * HOUR_MS,
     CLOCK_ERROR_MS_MAX = 60 * 1000,
     HELD_MS_MAX = 24 * HOUR_MS,
+    DOUBTED_MS = 21 * 24 * HOUR_MS, /* See raft/node/node_clock.c. */
+    URGENT_MS = 14 * 24 * HOUR_MS,
     QUOTA_WARNING_PERCENT = 90,
     NAMESPACE_LINES_MAX = 10, /* For each condition. */
 };
@@ -217,8 +219,12 @@ static void retention_held(const struct health_facts *facts, struct buf *lines)
         buf_printf(lines,
                    "the clock has jumped ahead, or the cluster was off, so retention runs %s "
                    "behind. If the clock is wrong, correct it: retention catches up by itself, "
-                   "and quickly after three days\n",
-                   DURATION_TEXT(held_ms));
+                   "and quickly after three days%s\n",
+                   DURATION_TEXT(held_ms),
+                   held_ms < DOUBTED_MS ? ""
+                                        : ". Until then, new messages are backdated unless NTP "
+                                          "confirms the clock: see \"A clock was wrong\" in the "
+                                          "troubleshooting guide");
 }
 
 /* ---- namespaces ---- */

@@ -323,7 +323,7 @@ void node_view(struct node *node, struct node_view *out)
                               .budget = &node->budget,
                               .low = (node_flags(node) & LINK_STATE_LOW) != 0,
                               .scarce = node->disk.scarce,
-                              .clock.expiry_ms = node->member.clock.expiry_ms,
+                              .clock.expiry_ms = node->member.clock.times.expiry_ms,
                               .clock.trusted_ms = node->member.clock.trusted.ms,
                               .clock.held_ms = node->member.clock.held_ms,
                               .backup_ms = node->map.backup_ms,

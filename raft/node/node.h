@@ -73,7 +73,8 @@ struct node_config {
     const char *disk_id;           /* Borrowed: device_id of dir, for operators. May be NULL. */
     bool trust_clock;              /* The trusted time (trusted_time.h) jumps with the clocks. */
     bool upgrade_data;             /* Accept a directory of a release before the previous one. */
-    const struct data_keys *data_keys; /* Copied; may be NULL. Encrypts the node's files. */
+    const struct data_keys *data_keys;     /* Copied; may be NULL. Encrypts the node's files. */
+    bool (*ntp_confirms)(int64_t wall_ms); /* Whether NTP vouches for this time. May be NULL. */
     /* Borrowed; why the last reload rejected the key file. NULL or empty if it did not. */
     const char *data_key_error;
     const char *version; /* Of the program. NULL in simulations, which must not depend on it. */

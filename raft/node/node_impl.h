@@ -31,7 +31,7 @@ enum node_item {
     NODE_ITEM_COLD,        /* For mover_receive. */
     NODE_ITEM_MAP_VERSION, /* u64 version of the sender's map. */
     NODE_ITEM_MAP_REQUEST, /* Empty; the response is NODE_ITEM_MAP. */
-    NODE_ITEM_TIME,        /* u64 trusted time of the sender. */
+    NODE_ITEM_TIME,        /* u64 trusted time of the sender, and its struct backdated. */
 };
 
 enum node_state {
@@ -50,9 +50,10 @@ enum node_state {
 /* The time by which records expire. node_clock.c keeps it. */
 struct node_clock {
     struct trusted_time trusted;
-    int64_t expiry_ms;             /* The earlier of that and the clocks; 0: nothing may expire. */
-    uint64_t held_ms;              /* How far that is behind the clocks. */
+    struct time_limits times;
+    uint64_t held_ms;              /* How far times.expiry_ms is behind the clocks. */
     uint64_t passed_ms, shared_ms; /* When it was last advanced, and last saved and sent. */
+    int64_t shared_from_ms;        /* times.backdated.from_ms, as last saved and sent. */
     bool guessed;                  /* It rests on nothing but this node's clock. */
 };
 

@@ -29,6 +29,7 @@ struct seen {
     uint64_t identity; /* The file's current identity; 0: unknown. */
     uint64_t stamp;    /* Its identity when this node last took part; 0: none was recorded. */
     struct trusted_time time;
+    struct backdated backdated;
     bool has_time, time_unsaved;
     uint64_t saved_ms;
     int err; /* Of the last write. */
@@ -90,6 +91,11 @@ static uint64_t slot_encode(struct seen *seen, uint8_t out[SLOT_BYTES])
         buf_u64(&text, seen->time.behind_ms);
         buf_u64(&text, hash64(buf_bytes(&text)));
     }
+    if (seen->backdated.until_ms != 0) {
+        buf_u64(&text, (uint64_t)seen->backdated.from_ms);
+        buf_u64(&text, (uint64_t)seen->backdated.until_ms);
+        buf_u64(&text, hash64(buf_bytes(&text)));
+    }
     CHECK(text.len <= FENCE_AT);
     memset(out, 0, SLOT_BYTES);
     memcpy(out, text.data, text.len);
@@ -128,6 +134,10 @@ static void slot_decode(struct seen *seen, const uint8_t *slot)
         seen->time = time;
         seen->has_time = true;
     }
+    struct backdated backdated = {.from_ms = (int64_t)read_u64(&r)};
+    backdated.until_ms = (int64_t)read_u64(&r);
+    sum = hash64((struct slice){slot, (size_t)(r.at - slot)});
+    if (read_u64(&r) == sum) backdated_merge(&seen->backdated, backdated);
     fence_decode(seen, slot, number);
     if (number <= seen->number) return;
     seen->stamp = stamp;
@@ -267,14 +277,16 @@ int seen_set_fence(struct seen *seen, struct seen_fence fence)
     return save_now(seen);
 }
 
-bool seen_time(const struct seen *seen, struct trusted_time *out)
+bool seen_time(const struct seen *seen, struct trusted_time *out, struct backdated *backdated)
 {
+    *backdated = seen->backdated;
     if (seen->has_time) *out = seen->time;
     return seen->has_time;
 }
 
-void seen_save_time(struct seen *seen, struct trusted_time time)
+void seen_save_time(struct seen *seen, struct trusted_time time, struct backdated backdated)
 {
+    seen->backdated = backdated;
     seen->time = time;
     seen->has_time = seen->time_unsaved = true;
 }

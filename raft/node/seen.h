@@ -49,6 +49,7 @@
 #include "log/env/diag.h"
 #include "log/env/env.h"
 #include "raft/node/trusted_time.h"
+#include "raft/part/backdated.h"
 
 struct seen; /* Opaque. Made by seen_open, ended by seen_close. */
 
@@ -82,8 +83,10 @@ unsigned seen_places(const struct seen *seen, struct seen_place out[NODES_MAX]);
 uint64_t seen_version(const struct seen *seen);
 
 /* The file also keeps the node's trusted time. False: it has none. */
-MUST_CHECK bool seen_time(const struct seen *seen, struct trusted_time *out);
-void seen_save_time(struct seen *seen, struct trusted_time time); /* A later tick writes it. */
+MUST_CHECK bool seen_time(const struct seen *seen, struct trusted_time *out,
+                          struct backdated *backdated);
+/* A later tick writes them. */
+void seen_save_time(struct seen *seen, struct trusted_time time, struct backdated backdated);
 
 /* Whether this folder was copied since its node last took part. */
 bool seen_is_copy(const struct seen *seen);

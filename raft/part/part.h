@@ -19,6 +19,7 @@
 #include "log/env/diag.h"
 #include "log/store/store.h"
 #include "raft/gate/gate.h"
+#include "raft/part/backdated.h"
 #include "raft/part/confirm.h"
 #include "raft/part/election_log.h"
 #include "raft/program/table.h"
@@ -150,17 +151,23 @@ struct part_host {
     void *arg;
 };
 
+/* What the node knows about the time (raft/node/node_clock.c). */
+struct time_limits {
+    int64_t expiry_ms; /* An upper limit on the time that retention uses. 0: nothing expires. */
+    int64_t believed_min_ms, believed_max_ms; /* Clocks outside this range are doubted. */
+    int64_t fallback_ms;        /* The timestamp of new entries while the clocks are doubted. */
+    struct backdated backdated; /* Leaders extend it. */
+};
+
 struct part_config {
     struct store_config store;
-    uint64_t self;          /* Our raft id. */
-    unsigned election_ms;   /* As in gate.h. */
-    unsigned heartbeat_ms;  /* part_tick is called this often. */
-    size_t log_bytes;       /* The gate's budget for its log in memory, until part_share. */
-    size_t unwritten_bytes; /* What may wait for the node's disk, of all partitions. */
-    /* Borrowed. An upper limit on the time that retention uses. 0: nothing expires. */
-    const int64_t *expiry_ms;
-    const int64_t *trusted_ms;         /* Borrowed. See raft/node/trusted_time.h. */
-    struct diag *diag;                 /* Borrowed. */
+    uint64_t self;             /* Our raft id. */
+    unsigned election_ms;      /* As in gate.h. */
+    unsigned heartbeat_ms;     /* part_tick is called this often. */
+    size_t log_bytes;          /* The gate's budget for its log in memory, until part_share. */
+    size_t unwritten_bytes;    /* What may wait for the node's disk, of all partitions. */
+    struct time_limits *times; /* Borrowed. Shared by all partitions. */
+    struct diag *diag;         /* Borrowed. */
     struct election_log *election_log; /* Borrowed. */
     struct window *bulk_window;        /* Borrowed. For the files of all partitions. */
     struct part_scheduler *scheduler;  /* Borrowed. Shared by all partitions. */

@@ -3,7 +3,8 @@
  * An entry's time is the median of the voters' clocks, and never decreases. If all clocks jumped
  * far ahead, even briefly, later entries would be stuck at that future time. To limit the damage,
  * elapsed time is measured independently (env_passed_ms). If the clocks run ahead of elapsed time
- * by more than normal drift, timestamps follow them only gradually. */
+ * by more than normal drift, timestamps follow them only gradually. They do not follow clocks that
+ * the node doubts at all (raft/node/node_clock.c). */
 #include <stdlib.h>
 
 #include "raft/part/part_impl.h"
@@ -11,10 +12,6 @@
 enum {
     CATCH_UP_RATE = 60, /* Timestamps initially catch up at this multiple of real time. */
     ERROR_MS = 1000,    /* Tolerated difference between the clocks and elapsed time. */
-    /* Ignore the voters' clocks if they are more than this far behind the trusted time
-     * (raft/node/trusted_time.h). A smaller lag is tolerated, because a wrong clock may have
-     * advanced the trusted time. */
-    BEHIND_MS_MAX = 3 * 24 * 3600 * 1000,
 };
 
 void clock_begin(struct part *part, index_t last_found)
@@ -66,6 +63,14 @@ static int64_t expected_time(const struct clock *clock, uint64_t now_ms)
     return clock->last_ms + (int64_t)(now_ms - clock->seen_ms);
 }
 
+/* Whether expected_time can be used. A backdated entry is no starting point. */
+static bool has_expectation(const struct part *part)
+{
+    const struct backdated *period = &part->config.times->backdated;
+    int64_t last_ms = part->clock.last_ms;
+    return part->clock.known && (last_ms < period->from_ms || last_ms > period->until_ms);
+}
+
 /* Return how far the clocks may differ from the expected time, passed_ms after the last entry. */
 static int64_t error_max(uint64_t passed_ms)
 {
@@ -94,7 +99,7 @@ static int64_t time_max(struct part *part, int64_t clocks_ms)
 {
     struct clock *clock = &part->clock;
     /* With no recent entry to measure elapsed time from, as after a restart, accept the clocks. */
-    if (!clock->known) return clocks_ms;
+    if (!has_expectation(part)) return clocks_ms;
     uint64_t now_ms = env_passed_ms(part->env), passed_ms = now_ms - clock->seen_ms;
     int64_t expected_ms = expected_time(clock, now_ms);
     bool was_ahead = clock->ahead;
@@ -109,18 +114,24 @@ static int64_t time_max(struct part *part, int64_t clocks_ms)
     return expected_ms + (int64_t)(passed_ms * CATCH_UP_RATE << ahead_s);
 }
 
+/* Return the timestamp that follows last_ms if the clocks say clocks_ms. */
+static int64_t time_after(struct part *part, int64_t last_ms, int64_t clocks_ms)
+{
+    struct time_limits *times = part->config.times;
+    bool too_late = clocks_ms > times->believed_max_ms;
+    int64_t time_ms =
+        too_late || clocks_ms < times->believed_min_ms ? times->fallback_ms : clocks_ms;
+    int64_t max_ms = time_max(part, time_ms);
+    if (time_ms > max_ms) time_ms = max_ms;
+    if (time_ms < last_ms) time_ms = last_ms;
+    if (too_late) backdated_merge(&times->backdated, (struct backdated){time_ms, clocks_ms});
+    return time_ms;
+}
+
 int64_t clock_next(struct part *part)
 {
     int64_t time_ms = store_facts(part->store)->time_ms, clocks_ms;
-    if (clocks_median(part, &clocks_ms)) {
-        /* Use the trusted time if the clocks are far behind it. Otherwise, an idle partition would
-         * date new records so early that they expire at once. */
-        if (clocks_ms < *part->config.trusted_ms - BEHIND_MS_MAX)
-            clocks_ms = *part->config.trusted_ms;
-        int64_t max_ms = time_max(part, clocks_ms);
-        if (clocks_ms > max_ms) clocks_ms = max_ms;
-        if (clocks_ms > time_ms) time_ms = clocks_ms;
-    }
+    if (clocks_median(part, &clocks_ms)) time_ms = time_after(part, time_ms, clocks_ms);
     clock_note(part, time_ms);
     return time_ms;
 }
@@ -128,7 +139,7 @@ int64_t clock_next(struct part *part)
 int64_t clock_now(const struct part *part)
 {
     int64_t time_ms = store_facts(part->store)->time_ms, now_ms = time_ms;
-    if (part->clock.known)
+    if (has_expectation(part))
         now_ms = expected_time(&part->clock, env_passed_ms(part->env));
     else
         (void)clocks_median(part, &now_ms);

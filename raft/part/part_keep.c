@@ -378,7 +378,7 @@ static void age_ask(struct part_keep *keep, uint64_t cutoff_ms)
 /* Wrong clocks may have moved the time of entries by years. */
 static int64_t age_now(const struct part_keep *keep)
 {
-    int64_t now_ms = clock_now(keep->part), limit_ms = *keep->part->config.expiry_ms;
+    int64_t now_ms = clock_now(keep->part), limit_ms = keep->part->config.times->expiry_ms;
     return now_ms < limit_ms ? now_ms : limit_ms;
 }
 
@@ -473,7 +473,8 @@ static void policy_done(struct store_query *query, int err)
     bool ages = look->ms != 0 && look->ms < (uint64_t)now_ms;
     if (ages) look->trim = keep_time_first(times, (uint64_t)now_ms - look->ms);
     if (ages)
-        age_ask(keep, (uint64_t)now_ms - look->ms);
+        age_ask(keep, (uint64_t)backdated_cutoff(keep->part->config.times->backdated,
+                                                 now_ms - (int64_t)look->ms));
     else if (look->bytes != 0)
         count_ask(keep);
     else

@@ -40,6 +40,13 @@ void start_notify(const char *state)
     if (fd >= 0) close(fd);
 }
 
+bool start_ntp_confirms(int64_t wall_ms)
+{
+    struct timex query = {0};
+    int state = adjtimex(&query);
+    return state >= 0 && state != TIME_ERROR && llabs(query.time.tv_sec - wall_ms / 1000) <= 60;
+}
+
 static bool awaits_ntp(void)
 {
     struct sysinfo machine;
@@ -48,8 +55,8 @@ static bool awaits_ntp(void)
            adjtimex(&query) == TIME_ERROR;
 }
 
-/* Timestamps never decrease, so one write under a hardware clock that is a month ahead would date
- * a month of messages. A long downtime looks the same, and only NTP can tell the two apart. */
+/* Timestamps never decrease, so one write under a hardware clock that is a week ahead would date
+ * a week of messages. A long downtime looks the same, and only NTP can tell the two apart. */
 void start_wait_for_clock(struct diag *diag, const char *path, int64_t wall_ms)
 {
     struct stat file;

@@ -25,6 +25,9 @@ void start_notify(const char *state);
  * clock is synchronized or the machine has been up for two minutes. Blocks. */
 void start_wait_for_clock(struct diag *diag, const char *path, int64_t wall_ms);
 
+/* Whether the kernel's clock is synchronized, and is within a minute of wall_ms. */
+bool start_ntp_confirms(int64_t wall_ms);
+
 /* If `changed` is set, warn that a reload cannot apply this option. */
 void start_warn_restart(struct diag *diag, const char *program, bool changed, const char *option);
 

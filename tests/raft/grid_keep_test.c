@@ -2,6 +2,7 @@
  * that come back are told of a stream whose beginning is gone. */
 #include <criterion/criterion.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "log/base/pack.h"
 #include "raft/node/node_impl.h"
@@ -362,20 +363,20 @@ Test(grid_keep, nothing_goes_once_a_policy_was_dropped)
 /* Entries have the time of a majority's clocks, which may be wrong for half a minute. */
 Test(grid_keep, nothing_goes_because_clocks_were_wrong)
 {
-    int64_t year_ms = (int64_t)365 * 24 * 3600 * 1000;
+    int64_t ahead_ms = (int64_t)20 * 24 * 3600 * 1000; /* Not enough to be doubted. */
     grid_set_up(&grid, 6, 3, MEMORY);
     append("s", 100);
     set_policy("s", KEEP_MS, "86400000");
     world_run_for(grid.world, SECOND_US);
     for (unsigned i = 0; i < 3; i++)
-        sim_node_wall_shift(grid.nodes[i].sim, year_ms);
+        sim_node_wall_shift(grid.nodes[i].sim, ahead_ms);
     for (unsigned i = 0; i < 30; i++) {
         append("s", 100);
         world_run_for(grid.world, SECOND_US);
     }
     struct kept kept = kept_of("s");
     cr_expect_eq(kept.first, 1);
-    cr_expect_geq(kept.last_ms - kept.first_ms, year_ms, "the time of entries followed");
+    cr_expect_geq(kept.last_ms - kept.first_ms, ahead_ms, "the time of entries followed");
     grid_tear_down(&grid);
 }
 
@@ -417,16 +418,83 @@ Test(grid_keep, boots_with_a_wrong_year_delete_nothing)
     }
 }
 
+/* Returns after the leader's next walk. */
+static void pass_hours(unsigned hours)
+{
+    for (unsigned hour = 0; hour < hours; hour++) {
+        for (unsigned i = 0; i < grid.nodes_count; i++)
+            sim_node_slept(grid.nodes[i].sim, HOUR_MS);
+        world_run_for(grid.world, 2 * SECOND_US);
+    }
+    world_run_for(grid.world, 100 * SECOND_US);
+}
+
+static int64_t last_record_ahead_ms(void)
+{
+    return kept_of("s").last_ms - env_wall_ms(sim_node_env(grid.nodes[0].sim));
+}
+
+Test(grid_keep, a_start_in_the_next_year_neither_dates_nor_keeps_later_records)
+{
+    for (unsigned nodes_count = 1; nodes_count <= 3; nodes_count += 2) {
+        set_up_with_a_week_of_retention(nodes_count);
+        restart_later((int64_t)365 * DAY_MS);
+        restart_later((int64_t)-365 * DAY_MS);
+        cr_expect_lt(llabs(last_record_ahead_ms()), 3 * 60 * 1000);
+        pass_hours(7 * 24 - 1);
+        cr_expect_eq(kept_of("s").first, 1);
+        pass_hours(2);
+        cr_expect_eq(kept_of("s").first, 4, "all three records have expired");
+        grid_tear_down(&grid);
+    }
+}
+
+/* Without NTP, the second record is dated two months back. The node that leads when it would expire
+ * must know better, also after a restart. */
+Test(grid_keep, a_record_from_after_a_long_downtime_does_not_expire_early)
+{
+    set_up_with_a_week_of_retention(3);
+    restart_later((int64_t)60 * DAY_MS);
+    for (unsigned i = 0; i < 3; i++)
+        grid_crash(&grid, i, SIM_POWER);
+    for (unsigned i = 0; i < 3; i++)
+        grid_start(&grid, i);
+    settle();
+    grid_crash(&grid, leader_of(partition_of(slice_str("s"), GRID_PARTS)), SIM_POWER);
+    pass_hours(7 * 24 - 1);
+    cr_expect_eq(kept_of("s").first, 2);
+    append("s", 100);
+    cr_expect_gt(last_record_ahead_ms(), -1000, "the clocks are believed by now");
+    pass_hours(3 * 24 + 2); /* The period of doubt lasted three days. */
+    cr_expect_gt(kept_of("s").first, 2);
+    grid_tear_down(&grid);
+}
+
+static bool always_confirms(int64_t wall_ms)
+{
+    (void)wall_ms;
+    return true;
+}
+
+Test(grid_keep, a_jump_that_ntp_confirms_is_followed)
+{
+    set_up_with_a_week_of_retention(1);
+    grid.nodes[0].node->config.ntp_confirms = always_confirms;
+    sim_node_wall_shift(grid.nodes[0].sim, (int64_t)60 * DAY_MS);
+    for (unsigned i = 0; i < 30; i++) {
+        world_run_for(grid.world, SECOND_US);
+        append("s", 100);
+    }
+    cr_expect_gt(last_record_ahead_ms(), -1000);
+    grid_tear_down(&grid);
+}
+
 Test(grid_keep, a_node_that_was_off_for_a_month_catches_up)
 {
     set_up_with_a_week_of_retention(1);
     restart_later((int64_t)30 * DAY_MS);
     cr_expect_eq(kept_of("s").first, 1);
-    for (unsigned hour = 0; hour < 5 * 24; hour++) {
-        sim_node_slept(grid.nodes[0].sim, HOUR_MS);
-        world_run_for(grid.world, 2 * SECOND_US);
-    }
-    world_run_for(grid.world, 100 * SECOND_US);
+    pass_hours(5 * 24);
     cr_expect_eq(kept_of("s").first, 2, "the old record has expired, and the new one has not");
     grid_tear_down(&grid);
 }

@@ -52,9 +52,9 @@ static int64_t ahead_after(unsigned seconds)
 
 Test(grid_time, a_second_of_wrong_clocks_is_made_up_for_in_minutes)
 {
-    clocks_shift(100 * day_ms);
+    clocks_shift(20 * day_ms); /* Not enough to be doubted. */
     (void)ahead_after(1);
-    clocks_shift(-100 * day_ms);
+    clocks_shift(-20 * day_ms);
     int64_t ahead_ms = ahead_after(1);
     cr_expect_lt(ahead_ms, 2 * MINUTE_MS);
     world_run_for(grid.world, (uint64_t)(ahead_ms > 0 ? ahead_ms : 0) * 1000);

@@ -3,7 +3,7 @@ import struct
 import time
 from pathlib import Path
 
-from kit import OneNodeCase, cli, clock_at, main, overwrite, until
+from kit import OneNodeCase, User, cli, clock_at, main, overwrite, until
 
 CHAT = "d/alice/alice"
 PEERS = Path("logd-1/peers")
@@ -15,6 +15,21 @@ def slots(field_offset):
 
 
 class ClockGuard(OneNodeCase):
+    def test_one_start_with_a_clock_a_year_ahead_dates_no_message_in_the_future(self):
+        wrong = clock_at("+365d")
+        self.stop()
+        self.start(wrong)
+        token = cli("token", "alice", "--secret", self.cluster.secret, env=wrong).ok().stdout.strip()
+        User("alice", token).send(CHAT, "under the wrong clock")
+        self.stop()
+        self.start()
+        before_ms = time.time() * 1000
+        self.alice.send(CHAT, "under the right clock")
+        first_ms, second_ms = (event["ts"] for event in self.alice.events(CHAT)[-2:])
+        self.assertTrue(before_ms - 1 <= second_ms <= time.time() * 1000, time.ctime(second_ms / 1000))
+        self.assertLessEqual(first_ms, second_ms)
+        self.assertNotIn("timestamps_ahead", self.conditions())
+
     def test_a_clock_that_is_behind_does_not_backdate_messages_in_an_idle_partition(self):
         self.stop()
         later_ms = (time.time() + 39 * 86400) * 1000

@@ -20,9 +20,19 @@ class Clocks(OneNodeCase):
         self.assertIn("clocks_differ", self.conditions())
         self.stop()
         self.start()
-        until(lambda: self.conditions() == {"backup_old", "timestamps_ahead"})
+        until(lambda: self.conditions() == {"backup_old"})
         self.alice.send(CHAT, "today again")
         self.assertEqual(self.texts(CHAT), ["today", "next year", "today again"])
+
+    def test_timestamps_from_a_clock_that_was_believed_are_reported(self):
+        self.alice.send(CHAT, "today")
+        self.stop()
+        wrong = clock_at("+2d")
+        self.start(wrong)
+        cli("chat", "post", CHAT, "in two days", env=wrong).ok()
+        self.stop()
+        self.start()
+        until(lambda: "timestamps_ahead" in self.conditions())
 
     def test_the_console_counts_what_a_policy_would_delete(self):
         cli("user", "role", "u/alice", "admin").ok()

@@ -2,6 +2,7 @@
 #include "tests/lib/virtual/clock.h"
 
 #include <sys/time.h>
+#include <sys/timex.h>
 #include <time.h>
 
 #include "log/env/lockstep.h"
@@ -45,6 +46,12 @@ int gettimeofday(struct timeval *out, void *zone)
     CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
     *out = (struct timeval){now.tv_sec, now.tv_nsec / 1000};
     return 0;
+}
+
+/* The virtual machine has NTP, so time that a test skips has really passed. */
+int adjtimex(struct timex *query)
+{
+    return gettimeofday(&query->time, NULL) == 0 ? TIME_OK : -1;
 }
 
 time_t time(time_t *out)
