@@ -24,6 +24,7 @@
 #include "raft/program/data_key_file.h"
 #include "raft/program/start.h"
 #include "raft/program/version.h"
+#include "raft/tls/tls_renewal.h"
 
 enum {
     FILES_OWN = 256, /* Reserved for listeners, loops, the search index and outgoing requests. */
@@ -184,7 +185,7 @@ static int open_front(struct daemon *d)
                                &d->keys, why);
     if (loaded != 0) return start_failed("chatd", cert_start_error(loaded), why);
     cert_watch_init(&d->cluster, env_uv_env(d->uv), &d->diag, "cluster-cert");
-    cert_watch_set(&d->cluster, tls_keys_until_ms(d->keys));
+    cert_watch_follow(&d->cluster, d->keys, tls_load_renewal);
     d->conns_max = limit_files(config);
     d->group.transports = (unsigned)config->workers_count;
     CHECK(uv_sem_init(&d->hashing, memory_plan(config).hashes) == 0);
@@ -231,7 +232,7 @@ static void reload(void *arg)
     data_keys_wipe(&d->settings->older->data_keys);
     data_key_file_warn(&d->diag, d->settings->config.data_key);
     cert_keeper_renew(&d->keeper, &d->settings->config);
-    cert_watch_set(&d->cluster, tls_keys_until_ms(d->keys));
+    cert_watch_follow(&d->cluster, d->keys, tls_load_renewal);
     front_make(d, d->settings);
     for (unsigned i = 0; i < d->workers_count; i++)
         worker_renew(d->workers[i], &d->settings->front);

@@ -23,6 +23,7 @@
 #include "raft/program/start.h"
 #include "raft/program/version.h"
 #include "raft/tls/tls.h"
+#include "raft/tls/tls_renewal.h"
 
 /* In the order of construction. */
 enum { LOCK_WAIT_MS = 3000, LOCK_POLL_MS = 50 };
@@ -123,7 +124,7 @@ static void daemon_reload(void *arg)
     config_warn_restart(&daemon->diag, &daemon->config, &config);
     daemon->config.logging.level = daemon->diag.level = config.logging.level;
     diag_info(&daemon->diag, "logd", "configuration reloaded");
-    cert_watch_set(&daemon->cert, tls_keys_until_ms(daemon->keys));
+    cert_watch_follow(&daemon->cert, daemon->keys, tls_load_renewal);
 }
 
 static int daemon_start_node(struct daemon *daemon)
@@ -144,8 +145,8 @@ static int daemon_start_node(struct daemon *daemon)
         .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
         .disk_id = daemon->disk_id,
         .trust_clock = daemon->config.trust_clock,
-        .upgrade_data = daemon->config.upgrade_data,
         .ntp_confirms = start_ntp_confirms,
+        .upgrade_data = daemon->config.upgrade_data,
         .version = parley_version,
         .replaced = daemon_replaced,
         .arg = daemon};
@@ -212,7 +213,7 @@ static int daemon_start(struct daemon *daemon)
 {
     daemon->tls = tls_create(daemon->uv, daemon->keys, &daemon->diag);
     cert_watch_init(&daemon->cert, env_uv_env(daemon->uv), &daemon->diag, "cluster-cert");
-    cert_watch_set(&daemon->cert, tls_keys_until_ms(daemon->keys));
+    cert_watch_follow(&daemon->cert, daemon->keys, tls_load_renewal);
     snprintf(daemon->why, sizeof(daemon->why), "cannot install signal handlers");
     int err = env_uv_on_term(daemon->uv, daemon_asked, daemon); /* First: who sees that it listens
                                                                    may send one. */

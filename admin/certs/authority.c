@@ -187,7 +187,7 @@ static int authority_validate(const X509 *x509, const char *path, int64_t now_ms
                     path, date);
 }
 
-int authority_open(const char *dir, int64_t now_ms, struct authority *out)
+int authority_read(const char *dir, int64_t now_ms, struct authority *out)
 {
     char pem_path[PATH_BYTES], key_path[PATH_BYTES], why[CERT_WHY_BYTES];
     STACK_OF(X509) *all;
@@ -209,8 +209,6 @@ int authority_open(const char *dir, int64_t now_ms, struct authority *out)
         if (found.x509 == NULL)
             rv = cli_fail(EXIT_FAILED, "%s: this key does not match any CA certificate in %s",
                           key_path, pem_path);
-        else
-            rv = authority_validate(found.x509, pem_path, now_ms);
     }
     if (rv == 0) CHECK(X509_up_ref(found.x509) == 1);
     sk_X509_pop_free(all, X509_free);
@@ -219,6 +217,35 @@ int authority_open(const char *dir, int64_t now_ms, struct authority *out)
     else
         EVP_PKEY_free(found.key);
     return rv;
+}
+
+int authority_open(const char *dir, int64_t now_ms, struct authority *out)
+{
+    char pem_path[PATH_BYTES];
+    struct authority found;
+    path_of(dir, "ca", ".pem", pem_path);
+    int rv = authority_read(dir, now_ms, &found);
+    if (rv != 0) return rv;
+    rv = authority_validate(found.x509, pem_path, now_ms);
+    if (rv == 0)
+        *out = found;
+    else
+        authority_close(&found);
+    return rv;
+}
+
+int authority_extend(const struct authority *authority, const char *path, int64_t now_ms)
+{
+    X509 *x509 = certificate_new(authority->key, now_ms, now_ms + AUTHORITY_DAYS * DAY_MS);
+    CHECK(X509_set_subject_name(x509, X509_get_subject_name(authority->x509)) == 1);
+    CHECK(X509_set_issuer_name(x509, X509_get_subject_name(x509)) == 1);
+    for (int i = 0; i < X509_get_ext_count(authority->x509); i++)
+        CHECK(X509_add_ext(x509, X509_get_ext(authority->x509, i), -1) == 1);
+    CHECK(X509_sign(x509, authority->key, EVP_sha256()) > 0);
+    BIO *text = text_new();
+    CHECK(PEM_write_bio_X509(text, x509) == 1);
+    X509_free(x509);
+    return file_write(path, 0644, text);
 }
 
 void authority_close(struct authority *authority)

@@ -27,6 +27,11 @@ struct authority {
 
 /* Read ca.key and ca.pem. On success, the caller must call authority_close. */
 MUST_CHECK int authority_open(const char *dir, int64_t now_ms, struct authority *out);
+/* The same, but accept a CA that has expired or is not valid yet. */
+MUST_CHECK int authority_read(const char *dir, int64_t now_ms, struct authority *out);
+/* Write a new certificate for the CA's name and key to `path`, valid for AUTHORITY_DAYS. */
+MUST_CHECK int authority_extend(const struct authority *authority, const char *path,
+                                int64_t now_ms);
 void authority_close(struct authority *authority);
 
 struct certificate {

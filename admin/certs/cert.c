@@ -71,10 +71,7 @@ static int run_ca_init(struct cli *cli)
     const struct ca_options *options = cli->options;
     int rv = authority_create(options->dir, options->days, now_ms());
     if (rv == 0) rv = print_made(options->dir, "ca");
-    if (rv == 0)
-        printf(
-            "Copy ca.pem to every machine. Back up ca.key, and keep it off the cluster's "
-            "machines.\n");
+    if (rv == 0) printf("Copy ca.pem to every machine. Back up ca.key, and keep it secret.\n");
     return rv;
 }
 
@@ -83,7 +80,8 @@ const struct command COMMAND_CA_INIT = {
     .summary = "Create the certificate authority of a cluster",
     .details =
         "Copy ca.pem to every machine. The file ca.key signs the certificates, so back it up and "
-        "keep it off the cluster's machines.",
+        "keep it secret. A machine that has both files in /etc/parley/ca renews its certificates "
+        "by itself.",
     .example = "parley ca init --dir certs",
     COMMAND_OPTIONS(ca_options, CA_OPTIONS),
     .run = run_ca_init,

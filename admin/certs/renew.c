@@ -6,6 +6,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
+#include <openssl/err.h>
 #include <openssl/x509v3.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -15,12 +16,18 @@
 #include "admin/certs/authority.h"
 #include "admin/cli/machine.h"
 #include "log/base/bytes.h"
+#include "raft/program/cert_watch.h"
 
-enum { DEFAULT_WITHIN_DAYS = 60, PATH_BYTES = 2 * CLI_PATH_BYTES };
+enum {
+    /* Any later, the CA's expiration would shorten the certificates that it issues. */
+    AUTHORITY_RENEW_DAYS = 500,
+    PATH_BYTES = 2 * CLI_PATH_BYTES,
+};
 
 struct renew_options {
     char dir[CLI_PATH_BYTES];
     uint64_t days, within_days;
+    bool extend_ca;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -28,9 +35,11 @@ static const struct command_option OPTIONS[] = {
      "Read ca.pem and ca.key from DIR (default: the current folder, or /etc/parley/ca)",
      OPTION_DIR(renew_options, dir)},
     {"within", "DAYS", "Renew the certificates that expire within DAYS days",
-     OPTION_NUMBER(renew_options, within_days, 1, 36500, "days", DEFAULT_WITHIN_DAYS)},
+     OPTION_NUMBER(renew_options, within_days, 1, 36500, "days", CERT_RENEW_DAYS)},
     {"days", "N", "Make the new certificates valid for N days",
      OPTION_NUMBER(renew_options, days, 1, 36500, "days", CERTIFICATE_DAYS)},
+    {"extend-ca", NULL, "Also extend the CA by ten years if it expires within 500 days",
+     OPTION_FLAG(renew_options, extend_ca)},
     {0},
 };
 
@@ -87,10 +96,10 @@ static int reissue(struct renewal *renewal, const char *path, const X509 *old, c
     int64_t limit_ms = cert_until_ms(renewal->authority.x509);
     bool capped = limit_ms < renewal->now_ms + (int64_t)renewal->options->days * 86400000;
     cert_date(limit_ms, date);
-    if (capped && limit_ms <= cert_until_ms(old))
+    if (capped && limit_ms <= cert_until_ms(old) && cert_from_ms(old) <= renewal->now_ms)
         return cli_fail(EXIT_FAILED,
-                        "cannot extend %s, because the CA expires on %s: create a new CA with "
-                        "`parley ca init --dir DIR`",
+                        "cannot extend %s, because the CA expires on %s: add --extend-ca, or "
+                        "create a new CA with `parley ca init --dir DIR`",
                         path, date);
     (void)X509_NAME_get_text_by_NID(X509_get_subject_name(old), NID_commonName, name, sizeof(name));
     snprintf(drafts, sizeof(drafts), "%s/.renew-XXXXXX", renewal->folder);
@@ -111,20 +120,29 @@ static int reissue(struct renewal *renewal, const char *path, const X509 *old, c
     return 0;
 }
 
+/* A daemon owns its certificate's file. Without this check, it could put another role's public
+ * certificate there, and get a key for that role. */
+static bool has_own_key(const char *path, X509 *x509)
+{
+    char why[CERT_WHY_BYTES];
+    EVP_PKEY *key = NULL;
+    bool matches = cert_read_key(path, &key, why) == 0 && X509_check_private_key(x509, key) == 1;
+    EVP_PKEY_free(key);
+    ERR_clear_error();
+    return matches;
+}
+
 /* Return why a certificate without a role cannot be renewed here. Otherwise fill in `alt`. */
 static const char *https_obstacle(const struct renewal *renewal, const char *path, X509 *old,
                                   char alt[ALT_BYTES])
 {
-    char why[CERT_WHY_BYTES];
-    EVP_PKEY *key = NULL;
     if (X509_cmp(old, renewal->authority.x509) == 0)
-        return "it is the CA, so create a new one with `parley ca init --dir DIR`";
+        return "it is the CA, so add --extend-ca, or create a new one with `parley ca init --dir "
+               "DIR`";
     if (X509_verify(old, renewal->authority.key) != 1) return "another authority issued it";
     if (cert_until_ms(renewal->authority.x509) <= cert_until_ms(old))
         return "the CA expires then too";
-    if (cert_read_key(path, &key, why) != 0)
-        return "its key is in another file, so use `parley cert new`";
-    EVP_PKEY_free(key);
+    if (!has_own_key(path, old)) return "its key is in another file, so use `parley cert new`";
     return copy_hosts(old, alt) ? NULL : "`parley cert new` did not issue it";
 }
 
@@ -156,16 +174,20 @@ static int renew_file(struct renewal *renewal, const char *name)
         return 0;
     }
     X509 *old = sk_X509_value(chain, 0);
-    int64_t due_ms = renewal->now_ms + (int64_t)renewal->options->within_days * 86400000;
     enum cert_role role = cert_role(old, &node);
-    bool ours = X509_verify(old, renewal->authority.key) == 1, due = cert_until_ms(old) < due_ms;
+    bool ours = X509_verify(old, renewal->authority.key) == 1;
+    bool due = cert_is_due(cert_from_ms(old), cert_until_ms(old), renewal->now_ms,
+                           renewal->options->within_days);
     int rv = 0;
     renewal->found_count += role != CERT_NONE || (ours && X509_check_ca(old) == 0);
-    if (role != CERT_NONE && !ours) {
+    /* Unattended runs must not fail while the operator replaces the authority. */
+    if (role != CERT_NONE && !ours && (due || !renewal->options->extend_ca)) {
         rv = cli_fail(EXIT_FAILED, "%s was signed by another authority, so it was not renewed",
                       path);
     } else if (due && role == CERT_NONE) {
         rv = renew_https(renewal, path, old);
+    } else if (due && !has_own_key(path, old)) {
+        rv = cli_fail(EXIT_FAILED, "%s lacks its private key, so it was not renewed", path);
     } else if (due) {
         authority_role(role, node, alt);
         rv = reissue(renewal, path, old, alt);
@@ -191,11 +213,47 @@ static int renew_folder(struct renewal *renewal)
     free(names);
     if (renewal->found_count == 0 && rv == 0)
         return cli_fail(EXIT_FAILED, "%s has no cluster certificates", renewal->folder);
-    if (renewal->renewed_count > 0)
-        printf("to use the new certificates, run: systemctl reload logd chatd\n");
-    else if (rv == 0 && renewal->skipped_count == 0)
+    if (rv == 0 && renewal->renewed_count == 0 && renewal->skipped_count == 0)
         printf("no certificate in %s expires within %" PRIu64 " day%s\n", renewal->folder,
                PLURAL(renewal->options->within_days));
+    return rv;
+}
+
+/* Extend `folder`/ca.pem if it is due, and has only this authority. With several, the operator is
+ * replacing one. The CA keeps its name and key, so each machine can extend its copy by itself. */
+static int extend_copy(struct renewal *renewal, const struct authority *authority,
+                       const char *folder)
+{
+    char path[PATH_BYTES], drafts[PATH_BYTES], draft[PATH_BYTES + 8], why[CERT_WHY_BYTES];
+    STACK_OF(X509) *all;
+    snprintf(path, sizeof(path), "%s/ca.pem", folder);
+    if (cert_read(path, &all, why) != 0) return 0; /* renew_file reports a damaged file. */
+    const X509 *old = sk_X509_value(all, 0);
+    bool due =
+        sk_X509_num(all) == 1 && EVP_PKEY_eq(X509_get0_pubkey(old), authority->key) == 1 &&
+        cert_is_due(cert_from_ms(old), cert_until_ms(old), renewal->now_ms, AUTHORITY_RENEW_DAYS);
+    sk_X509_pop_free(all, X509_free);
+    if (!due) return 0;
+    snprintf(drafts, sizeof(drafts), "%s/.renew-XXXXXX", folder);
+    if (mkdtemp(drafts) == NULL)
+        return cli_fail(EXIT_FAILED, "cannot write to %s: %s", folder, strerror(errno));
+    snprintf(draft, sizeof(draft), "%s/ca.pem", drafts);
+    int rv = authority_extend(authority, draft, renewal->now_ms);
+    if (rv == 0) rv = install_like(draft, path);
+    (void)cli_remove_tree(drafts);
+    if (rv == 0) printf("renewed %s\n", path);
+    renewal->renewed_count += rv == 0;
+    return rv;
+}
+
+static int extend_authority(struct renewal *renewal, const char *dir)
+{
+    struct authority authority;
+    int rv = authority_read(dir, renewal->now_ms, &authority);
+    if (rv != 0) return rv;
+    rv = extend_copy(renewal, &authority, dir[0] != '\0' ? dir : ".");
+    if (rv == 0) rv = extend_copy(renewal, &authority, renewal->folder);
+    authority_close(&authority);
     return rv;
 }
 
@@ -208,8 +266,9 @@ static int run(struct cli *cli)
         .now_ms = (int64_t)time(NULL) * 1000};
     if (strlen(renewal.folder) >= CLI_PATH_BYTES)
         return cli_fail(EXIT_USAGE, "the folder name is too long");
-    int rv = authority_open(machine_authority(renewal.options->dir, installed), renewal.now_ms,
-                            &renewal.authority);
+    const char *dir = machine_authority(renewal.options->dir, installed);
+    int rv = renewal.options->extend_ca ? extend_authority(&renewal, dir) : 0;
+    if (rv == 0) rv = authority_open(dir, renewal.now_ms, &renewal.authority);
     if (rv != 0) return rv;
     rv = renew_folder(&renewal);
     authority_close(&renewal.authority);
@@ -223,7 +282,8 @@ const struct command COMMAND_CERT_RENEW = {
     .details =
         "Each file keeps its name, role, owner and permissions, and gets a new key. FOLDER is "
         "/etc/parley by default. HTTPS certificates from the cluster's authority are renewed too, "
-        "and any other certificate that expires soon is named.",
+        "and any other certificate that expires soon is named. Running programs load a new "
+        "certificate by themselves once their old one expires within 60 days.",
     .example = "parley cert renew /etc/parley --dir parley-setup",
     COMMAND_OPTIONS(renew_options, OPTIONS),
     .run = run,

@@ -439,8 +439,11 @@ static void print_next_steps(const struct setup *setup)
            "encryption-at-rest.md in the manual.\n",
            setup->dir);
     printf(
-        "%s/ca.key signs this cluster's certificates: back it up, and keep it off the cluster's "
-        "machines.\n",
+        "%s/ca.key signs this cluster's certificates, which expire in 397 days: back it up.\n"
+        "  A machine renews its certificates by itself if it has ca.key and ca.pem in "
+        "/etc/parley/ca, readable only by root.\n"
+        "  If you keep the key offline instead, run `parley cert renew` for each machine every "
+        "year.\n",
         setup->dir);
 }
 

@@ -123,6 +123,15 @@ services:
     # Temporary files can be too large for /tmp, which is in memory.
     volumes: ["./backups:/var/backups/parley", "backup-tmp:/var/tmp"]
 
+  # Renews the certificates. Only this container sees the authority's key, so it has no network.
+  renew:
+    <<: *common
+    command: [renew, /secrets]
+    user: "0:0"
+    cap_add: [DAC_OVERRIDE] # The certificates belong to the user parley.
+    network_mode: none
+    volumes: ["./secrets:/secrets"]
+
   # Builds the image, fills the folder `secrets`, and creates `backups`. `docker compose up` does not start it.
   secrets:
     image: parley:local

@@ -42,7 +42,8 @@ install(TARGETS parley RUNTIME COMPONENT parley)
 manual_page(parley 1 "manage a Parley cluster" parley)
 install(FILES completion DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
   RENAME parley COMPONENT parley)
-install(FILES parley-backup-continuous.service DESTINATION ${UNITS} COMPONENT parley)
+install(FILES parley-backup-continuous.service parley-cert-renew.service parley-cert-renew.timer
+  DESTINATION ${UNITS} COMPONENT parley)
 install(FILES alerts.yml dashboard.json prometheus.yml
   DESTINATION ${CMAKE_INSTALL_DATADIR}/parley/watch COMPONENT parley)
 

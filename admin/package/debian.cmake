@@ -61,7 +61,7 @@ debian_package(parley parley
   DETAILS "This package contains the parley command, the backup service and the manual."
   DEPENDS ca-certificates
   DAEMON parley-backup-continuous
-  PATTERNS parley-backup-continuous.service
+  PATTERNS "parley-backup-continuous.service 'parley-cert-renew.*'"
   PURGE "rm -f /var/lib/systemd/timers/stamp-parley-backup*.timer")
 set(least "(>= ${PROJECT_VERSION})")
 set(tools "certbot, curl, iproute2, keepalived, openssl, python3, systemd")

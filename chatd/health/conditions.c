@@ -142,7 +142,8 @@ static void backup_old(const struct health_facts *facts, struct buf *lines)
 
 /* ---- certificates and clocks ---- */
 
-static void certificate(const struct health_facts *facts, struct buf *lines)
+/* A daemon's cluster certificate is urgent in its last days, because the daemon needs it. */
+static void list_certificates(const struct health_facts *facts, bool urgent, struct buf *lines)
 {
     json_t *all = health_certificates(facts);
     for (size_t i = 0; i < json_array_size(all); i++) {
@@ -150,6 +151,10 @@ static void certificate(const struct health_facts *facts, struct buf *lines)
         bool web = json_is_text(json_object_get(one, "setting"), "tls-cert");
         char date[CERT_DATE_BYTES];
         if (facts->now_ms <= health_number(one, "warn_ms")) continue;
+        struct slice holder = slice_str(json_member_text(one, "holder"));
+        bool daemon = !web && (slice_starts(holder, "node ") || slice_starts(holder, "front-end "));
+        if (urgent != (daemon && health_number(one, "until_ms") - facts->now_ms < URGENT_MS))
+            continue;
         cert_date(health_number(one, "until_ms"), date);
         buf_printf(lines, "%s of %s" END_OF_SUBJECT, json_member_text(one, "setting"),
                    json_member_text(one, "holder"));
@@ -161,6 +166,16 @@ static void certificate(const struct health_facts *facts, struct buf *lines)
                        : "on its machine, run `parley cert renew` in the folder that has ca.key");
     }
     json_decref(all);
+}
+
+static void certificate(const struct health_facts *facts, struct buf *lines)
+{
+    list_certificates(facts, false, lines);
+}
+
+static void certificate_urgent(const struct health_facts *facts, struct buf *lines)
+{
+    list_certificates(facts, true, lines);
 }
 
 static void clocks_differ(const struct health_facts *facts, const struct health_node *node,
@@ -385,6 +400,10 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
                             FAULT, .of_cluster = rollback, .advice = BACKUP_LOG},
     [CONDITION_NAMESPACE_FULL] = {"namespace_full", "ParleyNamespaceFull", "A namespace is full",
                                   FAULT, .of_cluster = namespace_full, .advice = NAMESPACES},
+    [CONDITION_CERTIFICATE_URGENT] = {"certificate_urgent", "ParleyCertificateEnds",
+                                      "A cluster certificate is about to expire",
+                                      FAULT | CONDITION_ALL_NODES,
+                                      .of_cluster = certificate_urgent},
     [CONDITION_FRONT_END_DOWN] = {"front_end_down", "ParleyNeedsAttention", "A front-end is down",
                                   .of_cluster = check_front_end_down},
     [CONDITION_FRONT_END_OLD] =

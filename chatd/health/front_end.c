@@ -15,7 +15,7 @@
 #include "log/base/level.h"
 #include "log/base/pack.h"
 #include "raft/program/version.h"
-#include "raft/tls/tls_keys.h"
+#include "raft/tls/tls_renewal.h"
 
 enum {
     CUT_OFF_MS = 60 * 1000, /* Elections and restarts take far less than this. */
@@ -168,8 +168,9 @@ static json_t *session_json(const struct front_end *self)
         session,
         json_pack("{s:b, s:b, s:o*, s:I, s:I, s:I}", "mail", front->config->mail.server != NULL,
                   "ldap", front->config->ldap.urls_count > 0, "bucket", bucket_url(self),
-                  "cluster_until_ms", (json_int_t)tls_keys_until_ms(front->keys), "tls_from_ms",
-                  (json_int_t)from_ms, "tls_until_ms", (json_int_t)until_ms));
+                  "cluster_until_ms",
+                  (json_int_t)tls_load_renewal(front->keys, env_wall_ms(worker->env)),
+                  "tls_from_ms", (json_int_t)from_ms, "tls_until_ms", (json_int_t)until_ms));
     if (front->config->no_health_messages) json_object_set(session, "quiet", json_true());
     if (env_now_ms(worker->env) - self->reached_ms > CUT_OFF_MS)
         json_object_set(session, "cut_off", json_true());

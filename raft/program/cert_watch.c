@@ -15,7 +15,8 @@ static void check_expiry(struct env_timer *timer)
             watch->diag, "cert",
             "the certificate has expired and will be rejected: replace it and reload setting=%s",
             watch->setting);
-    else if (env_wall_ms(watch->env) > cert_warn_from_ms(watch->from_ms, watch->until_ms))
+    else if (env_wall_ms(watch->env) >
+             cert_warn_from_ms(watch->from_ms, cert_watch_until_ms(watch)))
         diag_warn(watch->diag, "cert",
                   "the certificate expires soon: replace it and reload setting=%s days=%u",
                   watch->setting, (unsigned)(left_s / DAY_S));
@@ -35,6 +36,19 @@ void cert_watch_set(struct cert_watch *watch, int64_t until_ms)
     check_expiry(&watch->timer);
 }
 
+void cert_watch_follow(struct cert_watch *watch, struct tls_keys *keys, cert_expiry_fn *expiry)
+{
+    watch->expiry = expiry;
+    watch->keys = keys;
+    check_expiry(&watch->timer);
+}
+
+int64_t cert_watch_until_ms(const struct cert_watch *watch)
+{
+    return watch->keys != NULL ? watch->expiry(watch->keys, env_wall_ms(watch->env))
+                               : watch->until_ms;
+}
+
 void cert_watch_stop(struct cert_watch *watch)
 {
     if (watch->env != NULL) env_timer_stop(watch->env, &watch->timer);
@@ -42,8 +56,9 @@ void cert_watch_stop(struct cert_watch *watch)
 
 bool cert_watch_left(const struct cert_watch *watch, uint64_t *seconds)
 {
-    if (watch->until_ms == 0) return false;
-    int64_t left_ms = watch->until_ms - env_wall_ms(watch->env);
+    int64_t until_ms = cert_watch_until_ms(watch);
+    if (until_ms == 0) return false;
+    int64_t left_ms = until_ms - env_wall_ms(watch->env);
     *seconds = left_ms > 0 ? (uint64_t)left_ms / 1000 : 0;
     return true;
 }

@@ -20,6 +20,7 @@
 #include <stdlib.h>
 
 #include "raft/tls/tls_impl.h"
+#include "raft/tls/tls_renewal.h"
 
 enum {
     TEXT_BYTES = 320 * 1024, /* Holds the plaintext of one socket read. */
@@ -316,6 +317,7 @@ static void greeting_begin(struct tls_conn *conn)
     CHECK(bio != NULL);
     BIO_set_data(bio, conn);
     BIO_set_init(bio, 1);
+    (void)tls_load_renewal(conn->tls->keys, env_wall_ms(conn->tls->env));
     conn->ssl = tls_session(conn->tls->keys, conn->dialed ? conn->address.host : NULL);
     SSL_set_bio(conn->ssl, bio, bio);
     tls_set_fault(conn->ssl, &conn->fault);

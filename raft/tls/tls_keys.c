@@ -1,13 +1,17 @@
 /* raft/tls/tls_keys.c -- see tls_keys.h. */
 #include "raft/tls/tls_keys.h"
 
+#include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
+#include <sys/stat.h>
 
+#include "raft/program/cert_watch.h"
 #include "raft/tls/tls_impl.h"
+#include "raft/tls/tls_renewal.h"
 
 /* This dummy ALPN name pads the ClientHello beyond 255 bytes. A node without TLS then sees an
  * oversized frame and rejects it at once, instead of waiting for more data. The first byte of
@@ -22,7 +26,10 @@ struct tls_keys {
     unsigned node;       /* The node number that the certificate must have, or 0. */
     bool web;            /* Created by tls_keys_open_web. */
     pthread_mutex_t mutex;
-    SSL_CTX *context; /* Guarded by `mutex`. */
+    /* Guarded by `mutex`. */
+    SSL_CTX *context;
+    struct tls_settings settings; /* Where `context` was loaded from. */
+    struct stat file;             /* The certificate's file at that time. */
 };
 
 /* ---- settings ---- */
@@ -99,6 +106,8 @@ int tls_keys_renew(struct tls_keys *keys, const struct tls_settings *settings, i
     struct cert cert;
     /* Turning TLS on or off needs a restart, so a reload ignores that change. */
     if (keys == NULL || settings->mode == TLS_OFF) return 0;
+    struct stat file = {0};
+    (void)stat(settings->cert, &file); /* cert_load reports a failure. */
     int rv = cert_load(settings->cert, settings->ca, now_ms, &cert, why);
     if (rv != 0) return rv;
     rv = role_check(keys, settings->cert, &cert, why);
@@ -107,11 +116,34 @@ int tls_keys_renew(struct tls_keys *keys, const struct tls_settings *settings, i
         CHECK(pthread_mutex_lock(&keys->mutex) == 0);
         old = keys->context;
         keys->context = made;
+        keys->settings = *settings;
+        keys->file = file;
         CHECK(pthread_mutex_unlock(&keys->mutex) == 0);
         SSL_CTX_free(old); /* Open connections hold their own references. */
     }
     cert_free(&cert);
     return rv;
+}
+
+static bool same_version(const struct stat *a, const struct stat *b)
+{
+    return a->st_ino == b->st_ino && a->st_mtim.tv_sec == b->st_mtim.tv_sec &&
+           a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
+}
+
+int64_t tls_load_renewal(struct tls_keys *keys, int64_t now_ms)
+{
+    if (keys == NULL || keys->web) return 0;
+    struct stat file;
+    char why[CERT_WHY_BYTES];
+    CHECK(pthread_mutex_lock(&keys->mutex) == 0);
+    const X509 *x509 = SSL_CTX_get0_certificate(keys->context);
+    bool renewed = cert_is_due(cert_from_ms(x509), cert_until_ms(x509), now_ms, CERT_RENEW_DAYS) &&
+                   stat(keys->settings.cert, &file) == 0 && !same_version(&file, &keys->file);
+    struct tls_settings settings = keys->settings;
+    CHECK(pthread_mutex_unlock(&keys->mutex) == 0);
+    if (renewed && tls_keys_renew(keys, &settings, now_ms, why) != 0) ERR_clear_error();
+    return tls_keys_until_ms(keys);
 }
 
 int tls_keys_open(const struct tls_settings *settings, enum cert_role role, unsigned node,

@@ -1,8 +1,9 @@
 """`parley cert renew` reports what it could not renew."""
 import os
 import shutil
+from pathlib import Path
 
-from kit import TESTED, ClusterCase, cli, main, run
+from kit import TESTED, ClusterCase, cli, clock_at, main, run
 
 
 def renew():
@@ -18,6 +19,25 @@ class Renew(ClusterCase):
     def test_a_certificate_cannot_outlive_the_ca(self):
         renew().want("ten more days", 0, "only until the CA expires")
         self.assertNotIn("renewed", renew().want("no more days", 1, "parley ca init").out)
+
+    def test_an_expired_ca_is_extended_and_still_accepts_what_it_signed(self):
+        os.mkdir("machine")
+        for name in "ca.pem", "front.pem":
+            shutil.copy(name, "machine")
+        later = clock_at("+30d")
+        cli("cert", "renew", "machine", "--extend-ca", env=later).want("both copies", 0, "renewed machine/ca.pem")
+        cli("cert", "show", "machine/front.pem", env=later).want("the full lifetime", 0, "397 days")
+        run("openssl", "verify", "-CAfile", "machine/ca.pem", "machine/front.pem", env=later).ok()
+        cli("cert", "renew", "machine", "--extend-ca").want("the clock was ahead", 0, "renewed machine/front.pem")
+        for name in "front.pem", "machine/front.pem":
+            run("openssl", "verify", "-CAfile", "machine/ca.pem", name).ok()
+
+    def test_a_certificate_without_its_own_key_gets_no_new_one(self):
+        cli("cert", "new", "anna", "--days", 10, "--role", "operator").ok()
+        mixed = run("openssl", "x509", "-in", "anna.pem").stdout + run("openssl", "pkey", "-in", "front.pem").stdout
+        Path("front.pem").write_text(mixed)
+        renew().want("another role's certificate", 1, "front.pem lacks its private key")
+        self.assertEqual(Path("front.pem").read_text(), mixed)
 
     def test_an_https_certificate_is_renewed_for_the_same_hosts(self):
         cli("cert", "new", "web", "--days", 5, "--host", "chat.example.org,192.0.2.1,::1").ok()

@@ -66,16 +66,16 @@ class Settings(ClusterCase):
             cli("cert", "new", name, "--days", 10, "--role", *role).ok()
         self.configure(nodes=at(1), **self.cluster.tls("anna"))
         self.cluster.node(1, **self.cluster.tls("node1"))
-        self.cluster.init(at(1), "--partitions", 1)
+        cli("cluster", "init", "--nodes", at(1), "--partitions", 1).ok()
         self.cluster.front(1, nodes=at(1), **self.cluster.tls("front"))
         watch("cert", "list").until("all three are due", lambda listed: listed.out.count("RENEW") == 3)
-        self.assertEqual(cli("status").ok().out.count("parley cert renew"), 3)
+        status = cli("status").want("ten days before the cluster stops", 10)
+        self.assertEqual(status.out.count("parley cert renew"), 3)
         os.chmod("front.pem", 0o640)
         self.assertEqual(cli("cert", "renew", ".").ok().out.count("renewed"), 3)
         self.assertEqual(os.stat("front.pem").st_mode & 0o777, 0o640)
-        for daemon in self.cluster.nodes[1], self.cluster.fronts[1]:
-            daemon.reload()
-        watch("cert", "list").until("all three are new", lambda listed: listed.out.count("valid for") == 3)
+        watch("cert", "list").until("all three are in use without a reload",
+                                    lambda listed: listed.out.count("valid for") == 3)
         self.assertNotIn("certificate", cli("status").ok().out)
         cli("cert", "renew", ".").want("nothing is due", 0, "no certificate")
 

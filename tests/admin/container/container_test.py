@@ -154,7 +154,7 @@ class Compose(Case):
 
     def wait_up(self):
         for name in self.runtime.running:
-            if name != "admin":
+            if "healthcheck" in self.file["services"][name]:
                 until(lambda: self.is_healthy(name), f"{name} is healthy")
 
     def test_the_image_has_no_systemd_and_no_build_tools(self):
@@ -187,7 +187,7 @@ class Compose(Case):
         (old,) = parley("data-key", "list", "/run/keys/data.key")
         new = parley("data-key", "add", "/run/keys/data.key")
         for name, container in self.runtime.running.items():
-            if name != "admin":
+            if name.startswith(("logd", "chatd")):
                 os.kill(container.pid(), signal.SIGHUP)  # execute() does not share its PID namespace.
         until(lambda: old["key"] in parley("status")["encryption_at_rest"]["deletable_keys"], "the old key is unused")
         parley("data-key", "remove", "/run/keys/data.key", old["key"])

@@ -93,6 +93,6 @@ Test(health_checks, separate_problems_have_separate_subjects)
     facts.front_ends = parse("[{'name':'a','cut_off':true},{'name':'b','cut_off':true}]");
     expect_subjects(CONDITION_FRONT_END_CUT_OFF, "[a][b]");
     facts.front_ends = parse("[{'name':'a','cluster_until_ms':1,'tls_until_ms':1}]");
-    expect_subjects(CONDITION_CERTIFICATE,
-                    "[cluster-cert of front-end a][tls-cert of front-end a]");
+    expect_subjects(CONDITION_CERTIFICATE_URGENT, "[cluster-cert of front-end a]");
+    expect_subjects(CONDITION_CERTIFICATE, "[tls-cert of front-end a]");
 }

@@ -2,15 +2,11 @@
 import re
 import shutil
 import ssl
-import time
 from pathlib import Path
 
-from .files import content, own_number, read, scratch_folder, write
+from .files import own_number, read, scratch_folder, write
 from .paths import AUTHORITY, ETC, RELOAD_PENDING, TRUSTED
 from .system import Failure, attempt, run
-
-RENEW_DAYS = 60  # Internal certificates are renewed before the daemons start to warn, at 30 days.
-AUTHORITY_RENEW_DAYS = 500  # Later, the authority's expiration would shorten the certificates that it issues.
 
 
 def certificates_of(machine: int) -> dict[str, list[str]]:
@@ -27,12 +23,6 @@ def lifetime(certificate: str, host: str = "") -> tuple[int, int]:
     if len(dates) != 2 or "does NOT match" in output:
         return 0, 0
     return ssl.cert_time_to_seconds(dates[0]), ssl.cert_time_to_seconds(dates[1])
-
-
-def lasts(path: Path, days: int) -> bool:
-    """A certificate that was issued while the clock was ahead is not valid yet."""
-    start, end = lifetime(content(path))
-    return start <= time.time() < end - days * 86400
 
 
 def issue(name: str, options: list[str], folder: Path = ETC) -> str:
@@ -53,28 +43,18 @@ def public_key(certificate: str) -> str:
     return attempt("openssl", "x509", "-noout", "-pubkey", stdin=certificate).stdout
 
 
-def renew_authority() -> None:
-    """The authority keeps its key and name, so each machine can extend its own copy independently."""
-    own = AUTHORITY / "ca.pem"
-    # The operator may be replacing the authority. And a clock before 2026 has not been set.
-    if (lasts(own, AUTHORITY_RENEW_DAYS) or content(TRUSTED).count("BEGIN") != 1 or time.gmtime().tm_year < 2026
-            or public_key(content(TRUSTED)) != public_key(content(own))):
-        return
-    text = run("openssl", "x509", "-in", own, "-signkey", AUTHORITY / "ca.key", "-days", "3650")
-    RELOAD_PENDING.touch()
-    write(TRUSTED, text, for_daemons=True)
-    write(own, text)
-    print(f"Renewed {TRUSTED}.")
-
-
 def renew_internal_certificates() -> None:
     """This needs no other machine, so it also works when all certificates have expired."""
-    renew_authority()
+    renewed = attempt("parley", "cert", "renew", ETC, "--dir", AUTHORITY, "--extend-ca")
+    if renewed.stdout.startswith("renewed"):
+        RELOAD_PENDING.touch()
+        print(renewed.stdout, end="")
+    if f"{AUTHORITY}/" in renewed.stderr:
+        raise Failure(f"cannot renew the internal certificates: {renewed.stderr.strip()}")
+    # Replace what cannot be renewed because it is missing, damaged or from a former authority.
     for name, options in certificates_of(own_number()).items():
         path = ETC / f"{name}.pem"
-        if not lasts(path, RENEW_DAYS):
-            text, existed = issue(name, options), path.exists()
+        if not path.exists() or str(path) in renewed.stderr:
+            text = issue(name, options)
             RELOAD_PENDING.touch()
             write(path, text, for_daemons=name != "operator")
-            if existed:
-                print(f"Renewed {path}.")
