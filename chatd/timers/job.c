@@ -27,6 +27,8 @@ enum {
     FIRST_DEADLINE_MS = 2000,
     CLOCK_VALID_MS = 5000,
     CLOCK_ERROR_MS = 5000, /* A smaller difference between two readings may be only latency. */
+    JUMP_MS = 24 * 3600 * 1000,
+    GLITCH_MS = 30 * 1000, /* Timestamps have followed a jump by then, if they ever will. */
 };
 
 struct entry {
@@ -60,6 +62,7 @@ struct timers_job {
     uint64_t clock_until_ms; /* When clock_offset_ms expires. */
     bool catching_up;        /* See struct timers_round. */
     int64_t scanned_ms;      /* The wall time of the last tick. */
+    uint64_t settled_ms;     /* When the wall clock's last jump stops being a possible glitch. */
     bool stopped;
 };
 
@@ -84,6 +87,23 @@ static int64_t time_ms(const struct timers_job *job)
     return clock_is_checked(job) ? checked_time_ms(job) : env_wall_ms(job->worker->env);
 }
 
+static void note_jump(struct timers_job *job)
+{
+    struct env *env = job->worker->env;
+    if (job->scanned_ms != 0 && env_wall_ms(env) - job->scanned_ms > JUMP_MS)
+        job->settled_ms = env_now_ms(env) + GLITCH_MS;
+}
+
+/* After a long downtime, the nodes may backdate writes for days (raft/node/node_clock.c). Timers
+ * must not wait for that to end, so they then use the nodes' clocks. */
+static int64_t nodes_time_ms(struct task *task, struct timers_job *job, int64_t written_ms)
+{
+    int64_t clocks_ms = client_time_ms(task->client);
+    note_jump(job);
+    bool backdated = clocks_ms - written_ms > JUMP_MS && env_now_ms(task->env) >= job->settled_ms;
+    return backdated ? clocks_ms : written_ms;
+}
+
 /* Measure the offset to the nodes' clock by committing a dummy write. The write's timestamp is the
  * median of the replicas' clocks. After they have jumped, it catches up over about 20 seconds. */
 static int check_clock(struct task *task, const struct shard *shard)
@@ -94,8 +114,9 @@ static int check_clock(struct task *task, const struct shard *shard)
     db_set(txn, slice_str(TIMER_INDEX_CLOCK), slice_str(VALUE_SET));
     int err = db_commit(txn);
     if (err != 0) return err;
-    int64_t offset_ms = txn->outcome.time_ms - (int64_t)env_now_ms(task->env);
-    bool behind = env_wall_ms(task->env) - txn->outcome.time_ms > CLOCK_ERROR_MS;
+    int64_t nodes_ms = nodes_time_ms(task, job, txn->outcome.time_ms);
+    int64_t offset_ms = nodes_ms - (int64_t)env_now_ms(task->env);
+    bool behind = env_wall_ms(task->env) - nodes_ms > CLOCK_ERROR_MS;
     bool moved = llabs(offset_ms - job->clock_offset_ms) > CLOCK_ERROR_MS;
     /* Several passes may measure at once, and their readings agree even while the clock moves. */
     job->catching_up = behind && (moved || (job->catching_up && clock_is_checked(job)));
@@ -273,6 +294,7 @@ static void tick(struct env_timer *timer)
     struct timers_job *job = CONTAINER_OF(timer, struct timers_job, tick);
     int64_t now_ms = time_ms(job);
     bool set_back = env_wall_ms(job->worker->env) < job->scanned_ms;
+    note_jump(job);
     job->scanned_ms = env_wall_ms(job->worker->env);
     for (struct shard *shard = job->shards; shard < job->shards + TIMER_SHARDS; shard++) {
         set_watching(shard, is_assigned(shard));
