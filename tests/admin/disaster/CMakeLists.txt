@@ -15,3 +15,12 @@ string(JOIN "," cluster_events writer_lost machine_replaced lose_majority servic
 kit_test(disaster_three_nodes_soak soak disaster_test --count 100 --continuous --nodes 3
   --require ${service_events},${cluster_events})
 kit_test(disaster_soak soak disaster_test --count 200 --require ${events},damage_in_status,expiry)
+
+string(JOIN "," steps
+  init_again init_new_place init_old_place init_new_key delete_old_repository backup backup_full forget verify drill
+  rehearse fire twice overlap wrong_machine interrupted partition emptied promise_kept nothing_promised)
+set(three_nodes --nodes 3 --require ${steps},recover_cut_off,outdated_file)
+kit_test(mistakes_test process disaster_test 20 66 168 --mistakes --require ${steps})
+kit_test(mistakes_three_nodes_test process disaster_test 6 47 152 --mistakes ${three_nodes})
+kit_test(mistakes_soak soak disaster_test --count 50 --jobs 6 --mistakes --require ${steps})
+kit_test(mistakes_three_nodes_soak soak disaster_test --count 50 --jobs 6 --mistakes ${three_nodes})

@@ -15,11 +15,15 @@ from pathlib import Path
 # A seed keeps all its files in memory, where they disappear with it. That includes those of libfaketime.
 ISOLATED = ["unshare", "--map-root-user", "--mount", "sh", "-c",
             'mount -t tmpfs none /dev/shm && TMPDIR=/dev/shm exec "$@"', "sh"]
+# The processes that a killed command leaves behind end with the seed too. The shell reaps them.
+OWN_NETWORK = ["unshare", "--net", "--uts", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
+               'PARLEY_PORT=7000 "$@"; exit $?', "sh"]
 
 
 def run_seed(seed, options):
-    done = subprocess.run([*ISOLATED, sys.executable, "-Bu", Path(__file__).with_name("story.py"), str(seed),
-                           str(options.nodes), *(["--continuous"] if options.continuous else [])],
+    story = Path(__file__).with_name("mistakes.py" if options.mistakes else "story.py")
+    done = subprocess.run([*ISOLATED, *(OWN_NETWORK if options.mistakes else []), sys.executable, "-Bu", story,
+                           str(seed), str(options.nodes), *(["--continuous"] if options.continuous else [])],
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
     if options.logs:
         options.logs.mkdir(exist_ok=True)
@@ -35,10 +39,11 @@ def main():
     parser.add_argument("--require", default="", help="fail unless each of these comma-separated events occurred")
     parser.add_argument("--logs", type=Path, help="write each seed's steps to this folder instead of printing failures")
     parser.add_argument("--continuous", action="store_true", help="use a repository with a continuous backup")
+    parser.add_argument("--mistakes", action="store_true", help="make operators' mistakes instead (mistakes.py)")
     parser.add_argument("--nodes", type=int, choices=[1, 3], default=1, help="run this many machines (default 1)")
     options = parser.parse_args()
-    if options.nodes > 1 and not options.continuous:
-        parser.error("--nodes 3 requires --continuous")
+    if options.nodes > 1 and not options.continuous and not options.mistakes:
+        parser.error("--nodes 3 requires --continuous or --mistakes")
     first = int(os.environ.get("PARLEY_SEED", 1))
     seeds, failed, reached = options.seeds or range(first, first + options.count), [], collections.Counter()
     with ThreadPoolExecutor(options.jobs) as pool:
