@@ -20,12 +20,15 @@
 #include "log/env/timer_grid.h"
 #include "raft/client/assignment.h"
 #include "raft/client/choice.h"
+#include "raft/client/isolation.h"
 #include "raft/client/restored.h"
 #include "raft/tls/tls.h"
 
 #define RESTORING "`parley restore` has not finished: if it was interrupted, run it again"
 #define UPGRADING "the upgrade is unfinished: run `parley cluster upgrade`"
 #define DRILL "`nodes` leads to a restore drill, which only `chatd --drill` may serve"
+/* keepalived gives up the floating address when it sees the first word (floating.py). */
+#define ISOLATED "isolated: this front-end cannot reach most nodes, or a leader for most partitions"
 #define SUPERSEDED \
     "the cluster was superseded by a recovery: check `nodes`, and restart this front-end"
 
@@ -47,7 +50,7 @@ enum {
 static bool worker_ready(const struct worker *worker)
 {
     if (worker->stop.announced || worker->stop.under_way) return false;
-    if (client_is_superseded(worker->client)) return false;
+    if (client_is_superseded(worker->client) || client_is_isolated(worker->client)) return false;
     return client_is_serving(worker->client) ||
            env_now_ms(worker->env) < worker->told.ready_until_ms;
 }
@@ -72,6 +75,8 @@ static void worker_request(void *arg, struct request *request, const struct aske
         request_reply(request, 503, "text/plain", slice_str(RESTORING "\n"));
     else if (client_upgrade_pending(worker->client))
         request_reply(request, 503, "text/plain", slice_str(UPGRADING "\n"));
+    else if (client_is_isolated(worker->client))
+        request_reply(request, 503, "text/plain", slice_str(ISOLATED "\n"));
     else
         request_reply(request, 503, "text/plain", slice_str(WORKER_UNREADY));
 }

@@ -73,6 +73,7 @@ add_library(parley_raft STATIC
   client/client_share.c
   client/client_tail.c
   client/feed_overlap.c
+  client/isolation.c
   client/layout.c
   client/node_groups.c
   client/regions.c

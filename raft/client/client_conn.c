@@ -41,9 +41,16 @@ void client_node_drop(struct client_node *node, int err)
     env_conn_close(node->client->env, node->conn);
 }
 
+static void await_response(struct client_node *node)
+{
+    if (!node->asked) node->asked_ms = env_now_ms(node->client->env);
+    node->asked = true;
+}
+
 void client_node_say(struct client_node *node, uint8_t kind, struct slice body)
 {
     CHECK(node->conn != NULL);
+    if (kind == WIRE_PROBE) await_response(node);
     frame_put(env_conn_out(node->client->env, node->conn), kind, body);
 }
 
@@ -288,6 +295,7 @@ static void node_received(struct env_conn *conn, void *arg, struct slice bytes)
     struct client *client = node->client;
     (void)conn;
     node->heard_ms = env_now_ms(client->env);
+    node->asked = false;
     int err = frame_feed(&node->parser, bytes, FRAME_BYTES_MAX, frame_received, node);
     /* A peer address, or no port of ours. */
     if (node->state == NODE_GREETING && (err == ERR_CORRUPT || err == ERR_TOO_BIG))
@@ -357,6 +365,7 @@ static void node_connect(struct client_node *node)
 {
     struct env *env = node->client->env;
     node_move(node, NODE_GREETING);
+    await_response(node);
     node->conn = env_connect(env, &node->address, &node_ops, node);
 }
 
@@ -455,6 +464,7 @@ struct client_node *client_node_create(struct client *client, const struct env_a
         CHECK(node->calls.sent.first == NULL);
         node->number = 0;
         node->attempts = 0;
+        node->asked = false;
         node->err = 0;
         node->choice = (struct node_choice){0};
     }

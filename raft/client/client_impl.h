@@ -343,6 +343,8 @@ struct client_node {
     struct env_timer timer; /* DOWN: connect again. Else: is it alive. */
     unsigned attempts;      /* Since it was UP last. */
     uint64_t heard_ms, probed_ms;
+    bool asked;             /* A probe or an attempt to connect has had no response yet, */
+    uint64_t asked_ms;      /* and the first one was made at this time. */
     uint16_t version;       /* Of the protocol on this connection. */
     struct part_set listed; /* The partitions whose leaders it has reported on this connection. */
     int err;                /* Why it is not UP: the last reason met. */

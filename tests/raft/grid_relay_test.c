@@ -2,7 +2,9 @@
  * Clients then reach the leader through another node. */
 #include <criterion/criterion.h>
 
+#include "jepsen/sim/disk.h"
 #include "log/base/mutant.h"
+#include "raft/client/isolation.h"
 #include "raft/part/part.h"
 #include "raft/serve/serve.h"
 #include "tests/raft/grid_rig.h"
@@ -188,6 +190,17 @@ Test(grid_relay, a_client_that_reaches_most_leaders_keeps_serving)
     cr_expect(client_is_serving(grid.client), "no other front-end would do better");
 }
 
+/* Leave the client with only the first node. */
+static void cut_off(void)
+{
+    for (unsigned i = 1; i < 3; i++) {
+        net_cut(grid.nodes[0].sim, grid.nodes[i].sim);
+        net_cut(grid.nodes[i].sim, grid.nodes[0].sim);
+        net_cut(grid.client_sim, grid.nodes[i].sim);
+        net_cut(grid.nodes[i].sim, grid.client_sim);
+    }
+}
+
 Test(grid_relay, a_client_that_is_cut_off_with_a_minority_is_not_serving)
 {
     grid_set_up(&grid, 8, 3, MEMORY);
@@ -200,4 +213,47 @@ Test(grid_relay, a_client_that_is_cut_off_with_a_minority_is_not_serving)
     }
     world_run_for(grid.world, 10 * SECOND_US);
     cr_expect_not(client_is_serving(grid.client));
+}
+
+/* Run for this many seconds, and return whether the client was isolated at any moment. */
+static bool becomes_isolated(unsigned seconds)
+{
+    for (unsigned i = 0; i < 20 * seconds; i++) {
+        world_run_for(grid.world, SECOND_US / 20);
+        if (client_is_isolated(grid.client)) return true;
+    }
+    return false;
+}
+
+Test(grid_relay, a_client_notices_its_isolation_within_four_seconds)
+{
+    grid_set_up(&grid, 9, 3, MEMORY);
+    cr_expect_not(becomes_isolated(6));
+    cut_off();
+    cr_expect(becomes_isolated(4));
+    for (unsigned i = 0; i < 300; i++) { /* It stays so while connections time out and retry. */
+        world_run_for(grid.world, SECOND_US / 10);
+        cr_assert(client_is_isolated(grid.client));
+    }
+}
+
+Test(grid_relay, elections_slow_disks_and_blocked_ports_do_not_isolate_a_client)
+{
+    grid_set_up(&grid, 10, 3, MEMORY);
+    load_start();
+    for (unsigned i = 0; i < 3; i++) {
+        sim_node_crash(grid.nodes[i].sim, SIM_POWER);
+        cr_expect_not(becomes_isolated(3), "node %u is down", i);
+        sim_node_start(grid.nodes[i].sim);
+        cr_expect_not(becomes_isolated(3), "node %u is back", i);
+    }
+    for (unsigned i = 0; i < 3; i++) {
+        for (unsigned slow = 0; slow <= i; slow++)
+            disk_stall(sim_node_disk(grid.nodes[slow].sim), 8 * SECOND_US);
+        cr_expect_not(becomes_isolated(12), "%u disks stall", i + 1);
+    }
+    block(1, GRID_CLIENT_PORT);
+    block(2, GRID_CLIENT_PORT);
+    world_run_for(grid.world, 5 * SECOND_US);
+    cr_expect_not(becomes_isolated(15), "the first node relays");
 }

@@ -1,8 +1,12 @@
 """The floating address, which keepalived keeps on one machine whose front-end is ready.
 
 All machines have the same priority, plus a bonus while they are ready. So the address moves only when it has to, and
-some machine holds it even during an outage, or before there is a certificate. Each rebuild raises the priority by
+some machine holds it even while none is ready, as before the first certificate. Each rebuild raises the priority by
 more than the bonus, so that the old cluster's machines cannot take the address from the new ones.
+
+Priorities mean nothing to a machine that cannot hear the others, and take over three seconds to work. So a machine
+leaves the election altogether while its front-end is stopped, or reports that it is isolated from most nodes. A slow
+response does not count, or the rush of users after a failover would chase the address from one machine to the next.
 """
 import contextlib
 import ipaddress
@@ -24,6 +28,7 @@ LISTEN_SECONDS = 3
 # experiments (RFC 4727). In VRRP's usual group, a router with the same id would give up its own address.
 GROUPS = {4: "224.0.0.254", 6: "ff02::114"}
 VRRP = 112
+CHECK = "/usr/bin/curl --silent --insecure --noproxy 127.0.0.1 https://127.0.0.1/readyz"
 TEMPLATE = """# Written by parley-server. Run `parley-server setup --floating-address` to change it.
 global_defs {{
     vrrp_version 3
@@ -33,12 +38,20 @@ global_defs {{
     script_user nobody
 }}
 vrrp_script ready {{
-    script "/usr/bin/curl --silent --fail --insecure --noproxy 127.0.0.1 --output /dev/null https://127.0.0.1/readyz"
+    script "{check} --fail --output /dev/null"
     interval 2
     fall 2
     rise 1
     weight 1
     init_fail
+}}
+vrrp_script eligible {{
+    # curl exits with 7 if the connection is refused.
+    script "/bin/sh -c 'case $({check} --max-time 5; echo :$?) in isolated*|*:7) false; esac'"
+    interval 1
+    timeout 60
+    fall 1
+    rise 1
 }}
 vrrp_instance parley {{
     interface {device}
@@ -48,12 +61,14 @@ vrrp_instance parley {{
     # Two machines may take over at once. The one that stays must soon correct the neighbors' ARP caches.
     garp_master_delay 1
     garp_lower_prio_delay 1
-    garp_master_refresh 10
+    # An isolated machine may claim the address briefly, and the real holder does not hear of it.
+    garp_master_refresh 1
     virtual_ipaddress {{
         {address}
     }}
     track_script {{
         ready
+        eligible
     }}
 }}
 """
@@ -130,7 +145,7 @@ def hold_floating_address(address: str, router: str = "") -> None:
     text = ""
     if address:
         text = TEMPLATE.format(device=device_for(address), router=router or default_router(address), groups=GROUPS,
-                               address=ipaddress.ip_address(address),
+                               address=ipaddress.ip_address(address), check=CHECK,
                                priority=min(150 + 2 * int(saved("rebuilds") or 0), 252))
     if content(KEEPALIVED) == text and saved("floating-address") == address and not saved("changing-address"):
         return
