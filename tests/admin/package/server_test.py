@@ -450,6 +450,18 @@ class Server(unittest.TestCase):
             self.assertRaises(server.Failure, server.renew_web_certificate, "chat.example.org", "https://ca", "")
         self.assertEqual(seen.read_text(), "http://ana:p%40ss%3Aword@127.0.0.1:9 a.example,b.example\n")
 
+    def test_certbot_ignores_a_proxy_of_the_shell_which_the_renewals_would_lack(self):
+        server, seen = self.server, self.work / "seen"
+        (self.work / "certbot").write_text(f"#!{sys.executable}\nimport urllib.request\n"
+                                           f"open('{seen}', 'w').write(urllib.request.getproxies().get('https', ''))\n"
+                                           "exit(1)\n")
+        (self.work / "certbot").chmod(0o755)
+        for unit, used in ("", ""), ("1234", "http://127.0.0.1:9"):
+            with mock.patch.dict(os.environ, PATH=f"{self.work}:{os.environ['PATH']}", INVOCATION_ID=unit,
+                                 https_proxy="http://127.0.0.1:9", HTTPS_PROXY="http://127.0.0.1:9"):
+                self.assertRaises(server.Failure, server.renew_web_certificate, "chat.example.org", "https://ca", "")
+            self.assertEqual(seen.read_text(), used)
+
     def test_a_refused_recovery_puts_the_data_back(self):
         server, real = self.server, self.server.attempt
         server.attempt = lambda *words: real("true") if words[0] == "systemctl" else real(*words)

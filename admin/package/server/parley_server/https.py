@@ -1,6 +1,7 @@
 """Gets and renews the HTTPS certificate with certbot."""
 import contextlib
 import http.client
+import os
 import re
 import ssl
 import time
@@ -103,7 +104,8 @@ def proxy_variables() -> dict[str, str]:
         return next(filter(None, (values(path, name) for path in files)), [])
 
     if not (proxy := "".join(setting("outbound-proxy")[:1])):
-        return {}
+        # With a proxy that only the shell knows, `setup` would succeed, and every renewal by systemd would fail.
+        return {} if os.environ.get("INVOCATION_ID") else {"https_proxy": "", "all_proxy": ""}
     for login in setting("outbound-proxy-login")[:1]:
         user, _, password = read(ETC / login).strip().partition(":")
         proxy = proxy.replace("://", f"://{quote(user, safe='')}:{quote(password, safe='')}@", 1)

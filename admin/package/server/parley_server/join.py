@@ -17,7 +17,7 @@ from .certificates import issue, public_key, renew_internal_certificates
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
 from .files import (change, content, old_name, own_number, save, saved, scratch_folder, set_aside, value, write,
                     write_content)
-from .floating import ELECTION_SECONDS, device_for, hold_floating_address
+from .floating import ELECTION_SECONDS, GROUPS, device_for, hold_floating_address
 from .https import https_settings, wait_for_https
 from .members import MACHINE_UNITS, is_listed, stop_machine
 from .network import check_ports, is_own_address, own_address, probe_port, with_port, without_port
@@ -211,7 +211,7 @@ def start_machine(cluster: Cluster) -> None:
     hold_floating_address(floating, server.get("router-id", ""))
     if held_elsewhere and wait_until(lambda: is_own_address(floating), ELECTION_SECONDS):
         print(f"Warning: this machine took {floating}, although another one had it. Check that the firewalls allow "
-              "VRRP (IP protocol 112) and multicast between the machines.")
+              f"VRRP (IP protocol 112) to the multicast groups {' and '.join(GROUPS.values())}.")
 
 
 def reports_fewer_machines(count: int) -> bool:
