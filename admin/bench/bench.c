@@ -18,6 +18,7 @@ int bench_main(struct cli *cli, struct benchmark benchmark)
     struct front_options *front = &bench->options.front;
     /* If the benchmark has no front-end options, use the defaults. */
     if (front->secret == NULL) command_options_init(FRONT_OPTIONS, front);
+    bench->crowd.keep_alive = true;
     int rv = benchmark.told == NULL ? 0 : crowd_open(&bench->crowd, cli, front);
     if (rv == 0) rv = cli_connect_to_change(cli);
     if (rv == 0) {

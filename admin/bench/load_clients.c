@@ -228,6 +228,7 @@ static void ws_opened(void *arg)
         out_key_string(&out, "iv", buf_bytes(&user->iv));
     }
     crowd_send(user, &out);
+    if (crowd->keep_alive) ws_client_keep_alive(user->ws);
     buf_free(&token);
 }
 

@@ -51,8 +51,9 @@ struct crowd {
     int64_t expires_ms; /* Of all tokens: a user who comes again has the same one. */
     struct list connected;
     uint64_t errors;
-    unsigned run; /* Tells the users of this run from others. */
-    bool web;     /* Users send the web client's hello. */
+    unsigned run;    /* Tells the users of this run from others. */
+    bool web;        /* Users send the web client's hello. */
+    bool keep_alive; /* Idle users send keepalives, as real clients do. */
     bool closing;
 };
 

@@ -24,7 +24,8 @@ struct ws_client {
     bool upgraded;
     int err, code;
     struct env_timer silence; /* Never later than WS_SILENT_MS after heard_ms. */
-    uint64_t heard_ms;
+    struct env_timer keepalive;
+    uint64_t heard_ms, wrote_ms;
     bool held; /* The caller does not listen: silence means nothing. */
 };
 
@@ -44,6 +45,16 @@ static void silence_fired(struct env_timer *timer)
         ws_fail(ws, ERR_TIMEOUT);
     else
         env_timer_start(ws->env, timer, WS_SILENT_MS - (now_ms - ws->heard_ms));
+}
+
+static void keepalive_fired(struct env_timer *timer)
+{
+    struct ws_client *ws = CONTAINER_OF(timer, struct ws_client, keepalive);
+    uint64_t active_ms = ws->heard_ms > ws->wrote_ms ? ws->heard_ms : ws->wrote_ms;
+    uint64_t idle_ms = env_now_ms(ws->env) - active_ms;
+    bool due = idle_ms >= WS_KEEPALIVE_MS;
+    if (due) ws_client_send(ws, slice_str("{}"));
+    env_timer_start(ws->env, timer, WS_KEEPALIVE_MS - (due ? 0 : idle_ms));
 }
 
 /* Client frames are masked (section 5.3); a mask of zeroes changes nothing and is allowed: what it
@@ -162,6 +173,7 @@ static void ws_closed(struct env_conn *conn, void *arg, int err)
     struct ws_client *ws = arg;
     (void)conn;
     env_timer_stop(ws->env, &ws->silence);
+    env_timer_stop(ws->env, &ws->keepalive);
     ws->handlers->closed(ws->arg, ws->err != 0 ? ws->err : err, ws->code);
     buf_free(&ws->in);
     free(ws);
@@ -180,6 +192,7 @@ struct ws_client *ws_client_open(struct env *env, const struct env_address *addr
     ws->arg = arg;
     ws->conn = env_connect(env, address, &OPS, ws);
     ws->heard_ms = env_now_ms(env);
+    env_timer_init(&ws->keepalive, keepalive_fired);
     env_timer_init(&ws->silence, silence_fired);
     env_timer_start(env, &ws->silence, WS_SILENT_MS);
     return ws;
@@ -187,7 +200,13 @@ struct ws_client *ws_client_open(struct env *env, const struct env_address *addr
 
 void ws_client_send(struct ws_client *ws, struct slice text)
 {
+    ws->wrote_ms = env_now_ms(ws->env);
     frame_write(ws, OP_TEXT, text);
+}
+
+void ws_client_keep_alive(struct ws_client *ws)
+{
+    env_timer_start(ws->env, &ws->keepalive, WS_KEEPALIVE_MS);
 }
 
 void ws_client_hold(struct ws_client *ws, bool hold)

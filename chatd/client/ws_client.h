@@ -14,6 +14,7 @@
 enum {
     WS_MESSAGE_BYTES_MAX = 2 * 1024 * 1024,
     WS_SILENT_MS = 60 * 1000,
+    WS_KEEPALIVE_MS = 4000, /* As in chatd/js/connection/wire.js. */
 };
 
 struct ws_client;
@@ -29,5 +30,7 @@ struct ws_client *ws_client_open(struct env *env, const struct env_address *addr
 void ws_client_send(struct ws_client *ws, struct slice text); /* Copied. */
 void ws_client_hold(struct ws_client *ws, bool hold);         /* As env_conn_hold, once opened. */
 void ws_client_close(struct ws_client *ws);                   /* closed follows. */
+/* From now on, send `{}` after every WS_KEEPALIVE_MS without traffic. Call it once opened. */
+void ws_client_keep_alive(struct ws_client *ws);
 
 #endif /* CHATD_CLIENT_WS_CLIENT_H_ */
