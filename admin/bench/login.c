@@ -19,7 +19,7 @@ enum {
     CHATS = 20,
     INFLIGHT_DEFAULT = 100, /* How many users create their chats, or log in, concurrently. */
     /* Reconnections are spread over this time. It matches `back_ms` in the response to `hello`. */
-    RECONNECT_MS = 3000,
+    RECONNECT_MS = 1000,
     RETRY_MS = 500,   /* The retry delay after an error response. */
     SETTLE_MS = 5000, /* Time for the cluster to settle before each kill. */
     AWAY_MS = 500,    /* Time for front-ends to record disconnects before the logins. */

@@ -32,7 +32,7 @@ enum {
     SESSION_WATCH_MAX = 500,
     SESSION_POS_MAX = 500,    /* Chats in hello's pos. */
     SESSION_BEHIND_MAX = 500, /* Events pushed to a client that comes back; beyond: `far`. */
-    SESSION_BACK_MS = 3000,   /* back_ms of hello. */
+    SESSION_BACK_MS = 1000,   /* back_ms of hello. */
 };
 
 /* session.c's: who it is, */

@@ -51,7 +51,7 @@ from urllib.parse import quote, urlsplit
 __all__ = ["Action", "Appended", "Closed", "Gap", "Message", "Parley", "Record", "Refused", "Streams"]
 
 ANSWER_S = 15  # A front-end answers within 10 s.
-KEEPALIVE_S = 5
+KEEPALIVE_S = 3  # A lost probe is repeated only after this time, and listeners must be back within 10 s.
 ATTEMPT_S = 10  # After this long, the server no longer lets an attempt take effect.
 CLOCK_SLACK_S = 1
 SILENT_S = 60  # It says something every 25 s.

@@ -601,7 +601,7 @@ const struct op_row HELLO_OPS[] = {
          "{\"v\":1,\"user\":\"alice\",\"rank\":\"admin\",\"sid\":\"00000002-019b4e0f2a51-"
          "6c1f09d2b7a3e845\",\"epoch\":1,\"encryption\":\"allowed\","
          "\n           "
-         "\"now\":1790000000000,\"n\":{},\"alt\":[\"ws://127.0.0.1:8002/ws\"],\"back_ms\":3000,"
+         "\"now\":1790000000000,\"n\":{},\"alt\":[\"ws://127.0.0.1:8002/ws\"],\"back_ms\":1000,"
          "\n           "
          "\"lim\":{\"body\":32768,\"inflight\":32,\"follow\":2000,\"watch\":500,\"pos\":500,"
          "\"file\":2147483648},"

@@ -20,6 +20,7 @@ import { brotliCompress, constants, gzip } from 'node:zlib';
 import { Resvg } from '@resvg/resvg-js';
 import { build } from 'esbuild';
 
+import { TICKER_SOURCE } from '../js/connection/network.js';
 import { licensesOf } from '../js/pack/licenses.mjs';
 import { emojiOf } from './build_emoji.mjs';
 import { writeGuide } from './build_guide.mjs';
@@ -269,8 +270,10 @@ const viewer = {
 
 const screensStyle = await compileModule({ entryPoints: ['app/screens.css'] });
 const interactiveStyle = await compileModule({ entryPoints: ['messages/interactive.css'] });
+const TICKER = JSON.stringify(`/${await writeHashed('ticker.js', TICKER_SOURCE)}`);
 const define = {
     ...viewer,
+    TICKER,
     SCREENS_STYLE: JSON.stringify(screensStyle),
     INTERACTIVE_STYLE: JSON.stringify(interactiveStyle),
 };
@@ -323,7 +326,7 @@ const names = await bundle({
     entryNames: '[name]-[hash]',
     format: 'iife', // It runs both as a module and as a classic script: see writePages().
     banner: { js: "'use strict';" },
-    define: { ENCRYPTION_WORKER: JSON.stringify(`/${worker}`) },
+    define: { ENCRYPTION_WORKER: JSON.stringify(`/${worker}`), TICKER },
     plugins: [emoji, replaced, apart],
     sourcemap: true,
     sourcesContent: dev, // The sources would take a fifth of the 8 MiB that front-ends accept.

@@ -24,6 +24,7 @@ import { resumeSetup } from './settings/phone.js';
 import { applyTheme } from './settings/theme.js';
 import { loaded, toast } from './ui/dialogs.js';
 import { h } from './ui/dom.js';
+import { scriptUrl } from './ui/trusted_types.js';
 
 const LOGIN_TRIES = 8;
 const LOGIN_PAUSE_MS = 200;
@@ -55,7 +56,7 @@ async function run(user, chat) {
     useWorker(client, storeName);
     decryptPushesFor(client, storeName);
     replaceDropped(client, tab, () => location.reload());
-    watchNetwork(client.session, window);
+    watchNetwork(client.session, window, scriptUrl(TICKER));
     let known = '';
     client.subscribe(() => {
         if (client.org.name !== known) login.organization = known = client.org.name;

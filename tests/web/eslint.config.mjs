@@ -12,6 +12,7 @@ export default [
                 ...globals.browser,
                 ...globals.node,
                 ENCRYPTION_WORKER: 'readonly',
+                TICKER: 'readonly',
                 FILES: 'readonly',
                 LIBRARY: 'readonly',
                 TEXTS: 'readonly',

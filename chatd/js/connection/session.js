@@ -70,6 +70,13 @@ export class Session {
         else if (this.online) this.wire.doubt();
     }
 
+    /* Does the work of overdue timers, which a browser holds back in a hidden tab. */
+    tick() {
+        const waits = this.state === 'waiting' && this.tries > 0;
+        if (waits && performance.now() >= this.retryAt) this.connect();
+        else this.wire?.checkSilence();
+    }
+
     /* Reports that the network went down or came back. A local server may be reachable anyway. */
     network(offline) {
         this.offline = offline;

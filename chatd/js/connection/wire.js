@@ -14,8 +14,9 @@ const PROBE_MS = 500; // A question without an answer for so long: is anybody th
 const MARK_BATCH_MS = 400; // The server may hold a mark this long before it starts on it.
 const PROBE_EVERY_MS = 5000;
 // A machine that has lost power closes no connection. Once another has taken its address, anything
-// that is sent there gets the connection reset.
-const KEEPALIVE_MS = 5000;
+// that is sent there gets the connection reset. With up to 5 s for the takeover and 1 s for back_ms,
+// this must add up to less than 10 s.
+const KEEPALIVE_MS = 4000 - CHECK_MS;
 const SLOW_MS = 1000; // An answer to a probe takes one way there and back.
 
 /** A failed request. `code` and `t` identify the error, as listed in PROTOCOL.md. */
@@ -154,7 +155,7 @@ export class Wire {
         const slept = sleptMs();
         if (Math.abs(slept - this.slept) > DOUBT_MS) this.doubt();
         else if (silentMs >= PROBE_MS && now >= this.probeNext) this.probe();
-        else if (now - Math.max(this.heard, this.wrote) >= KEEPALIVE_MS) this.write({});
+        if (now - Math.max(this.heard, this.wrote) >= KEEPALIVE_MS) this.write({});
         this.slept = slept;
         if (silentMs > this.patienceMs || now - this.heard > SILENT_MS) this.end(4009, 'silent');
     }

@@ -1,5 +1,6 @@
 /* defines.d.ts -- the constants that build.mjs substitutes into the scripts. */
 declare const ENCRYPTION_WORKER: string;
+declare const TICKER: string;
 declare const LIBRARY: string;
 declare const FILES: string[];
 declare const TEXTS: Record<string, Record<string, string> | undefined>;

@@ -14,6 +14,7 @@ import { agentOf } from '../auth/user_agent.js';
 import { loadLanguage } from '../i18n/i18n.js';
 import { validate } from '../messages/validate.js';
 import { applyTheme } from '../settings/theme.js';
+import { scriptUrl } from '../ui/trusted_types.js';
 import { App } from './app.js';
 import { useWorker } from './engine_proxy.js';
 import { watchPolicy } from './stale_policy.js';
@@ -78,7 +79,7 @@ export async function showFramed(own) {
     const identity = { user, tok, dev, ua: agentOf(navigator.userAgent) };
     const client = new Client(identity, own, store, null, validate);
     useWorker(client, `parley frame keys ${user}`); // It is a device of its own.
-    watchNetwork(client.session, window);
+    watchNetwork(client.session, window, scriptUrl(TICKER));
     let doubted = false; // The last token was refused.
     client.subscribe(async (/** @type {string} */ what) => {
         const { online, state, why } = client.session;

@@ -7,6 +7,8 @@ script_test(system_test process)
 kit_tests(alerts_test cdn_test preinst_test samples_test server_test)
 parley_add_test(join_test process COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/join_test.py NEEDS release TIMEOUT 900)
 
+parley_add_test(failover_soak soak-system COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/failover_test.py
+  NEEDS release test_packages)
 kit_test(arm64_soak soak-system arm64_test)
 script_test(git_url_test soak-system)
 foreach(release 12 13)

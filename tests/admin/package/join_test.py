@@ -29,7 +29,7 @@ class Machine:
         self.root = WORK / self.name
         sh(f"""set -e; mkdir {self.root}; cd {self.root}; mkdir -p etc var/backups var/lib/units var/home var/tmp
             cp -a /etc/hosts /etc/ssl /etc/alternatives /etc/ld.so.cache etc; printf %032x {number} >etc/machine-id
-            printf 'root:x:0:0::/var/home:\nparley:x:900:900::/:\n' >etc/passwd
+            printf 'root:x:0:0::/var/home:\nparley:x:900:900::/:\nnobody:x:901:901::/:\n' >etc/passwd
             printf 'root:x:0:\nparley:x:900:\n' >etc/group
             install -d -m 750 -g 900 etc/parley; install -d -m 700 -o 900 var/lib/parley var/cache/parley""")
         connect(self)
@@ -248,17 +248,21 @@ def check_adoption(foreign):
     expect(machines[2].run("! grep ^limit-members /etc/parley/chatd.ini && parley config get limit-members"), "7")
 
 
-def main():
+def form_and_rebuild():
+    first, second, third = form_cluster()
+    check_agent(first, second, third)
+    new = check_replacement(first, second, third)
+    check_adoption(check_rebuilds(third, [second, new]))
+
+
+def run_story(story):
     random.seed(SEED)
     sh(["mount", "-t", "tmpfs", "work", WORK])
     sh(f"mkdir -p {WORK}/share/parley && cp -a {BUILD}/web {WORK}/share/parley && "
        f"mount -t overlay share -o lowerdir={WORK}/share:/usr/share /usr/share")
     create_network(WORK, HOSTS)
     try:
-        first, second, third = form_cluster()
-        check_agent(first, second, third)
-        new = check_replacement(first, second, third)
-        check_adoption(check_rebuilds(third, [second, new]))
+        story()
     except Exception:
         for machine in MACHINES:
             print(machine.name, sh(f"grep -v -i ' info ' {machine.root}/var/lib/journal | tail -n 12", None))
@@ -266,12 +270,17 @@ def main():
     step("passed")
 
 
-if __name__ == "__main__":
+def main(story):
+    """Start this program again in namespaces of its own, and run the story there."""
     if "MACHINES_FOLDER" in os.environ:
-        sys.exit(main())
+        sys.exit(run_story(story))
     if os.geteuid() != 0:
         print("this test needs root")
         sys.exit(77)
     with tempfile.TemporaryDirectory() as folder:
         sys.exit(subprocess.call(["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
-                                  sys.executable, __file__], env={**os.environ, "MACHINES_FOLDER": folder}))
+                                  sys.executable, *sys.argv], env={**os.environ, "MACHINES_FOLDER": folder}))
+
+
+if __name__ == "__main__":
+    main(form_and_rebuild)

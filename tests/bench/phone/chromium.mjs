@@ -11,13 +11,19 @@ import { FLAGS } from '../../web/lib/pages.mjs';
 export class Chromium extends EventEmitter {
     #lastId = 0;
 
-    /** @param {string} profile - a folder */
-    constructor(profile) {
+    /** @param {string} profile - a folder @param {string[]} more - further flags */
+    constructor(profile, more = []) {
         super();
         const flags = FLAGS.filter((flag) => !flag.startsWith('--js-flags')); // Users have the optimizers on.
         this.child = spawn(
             process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell',
-            [...flags, '--remote-debugging-pipe', `--user-data-dir=${profile}`, 'about:blank'],
+            [
+                ...flags,
+                ...more,
+                '--remote-debugging-pipe',
+                `--user-data-dir=${profile}`,
+                'about:blank',
+            ],
             { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] },
         );
         this.exited = once(this.child, 'exit');

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
 
+import { watchNetwork } from '../../../chatd/js/connection/network.js';
 import { Session } from '../../../chatd/js/connection/session.js';
 import { Store } from '../../../chatd/js/storage/store.js';
 import { Memory, pass, takeClock } from '../lib/browser.mjs';
@@ -261,12 +262,57 @@ test('a silent server is left; one that speaks is not', async () => {
     assert.notEqual(session.state, 'online');
 });
 
-test('a listener sends something every five seconds, so that a new holder of the address resets it', async () => {
+test('a listener sends something every four seconds, so that a new holder of the address resets it', async () => {
     session.start();
     const socket = await online();
     socket.sent.length = 0;
-    for (let ms = 0; ms < 21000; ms += 250) mock.timers.tick(250);
+    for (let ms = 0; ms < 16000; ms += 250) mock.timers.tick(250);
     assert.deepEqual(socket.sent, [{}, {}, {}, {}]);
+});
+
+test('so does a bot that waits for a response, although it has no probe', async () => {
+    session.on.probe = () => null;
+    session.start();
+    const socket = await online();
+    session.request('send', {}).catch(() => {});
+    socket.sent.length = 0;
+    await pass(4000);
+    assert.deepEqual(socket.sent, [{}]);
+});
+
+test('a hidden tab, whose timers do not run, sends keepalives and reconnects on time', async (t) => {
+    const { setInterval, clearInterval } = globalThis;
+    let workers = 0;
+    globalThis.Worker = class {
+        timer = setInterval(() => this.onmessage(), 500);
+        number = workers++;
+
+        terminate() {
+            clearInterval(this.timer);
+            workers--;
+        }
+    };
+    t.after(() => delete globalThis.Worker);
+    const document = Object.assign(new EventTarget(), { visibilityState: 'visible' });
+    const become = (visibilityState) =>
+        Object.assign(document, { visibilityState }).dispatchEvent(new Event('visibilitychange'));
+    watchNetwork(session, Object.assign(new EventTarget(), { document, navigator: {} }));
+    become('hidden');
+    await pass(2000);
+    assert.deepEqual([workers, sockets], [1, []]);
+
+    mock.method(globalThis, 'setInterval', () => undefined);
+    mock.method(globalThis, 'setTimeout', () => undefined);
+    session.start();
+    const socket = await online();
+    socket.sent.length = 0;
+    await pass(16000);
+    assert.deepEqual(socket.sent, [{}, {}, {}, {}]);
+    socket.drop();
+    await pass(1500);
+    assert.equal(sockets.length, 2);
+    become('visible');
+    assert.equal(workers, 0);
 });
 
 test('a server that was asked and says nothing is left sooner', async () => {
