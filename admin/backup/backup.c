@@ -17,6 +17,7 @@
 #include "admin/backup/repository/erasure.h"
 #include "admin/backup/repository/head.h"
 #include "admin/backup/repository/repository.h"
+#include "admin/backup/repository/space.h"
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
 #include "admin/backup/scheduled.h"
@@ -72,7 +73,8 @@ struct job {
     const char *bucket_settings; /* From scheduled_bucket_settings. */
     /* The cluster may have been rolled back, so the folder's existing files cannot be reused. */
     bool rolled_back;
-    bool quick; /* Check only the sizes of earlier backups' files, without reading them. */
+    bool lacks_room; /* For the S3 objects. */
+    bool quick;      /* Check only the sizes of earlier backups' files, without reading them. */
 };
 
 /* ---- checking the existing backups ---- */
@@ -164,16 +166,31 @@ static int copy_rows(struct job *job)
     return rows_copy_run(&job->rows);
 }
 
+static int admit_object(void *arg, uint64_t bytes)
+{
+    struct job *job = arg;
+    job->lacks_room |= !space_allows_objects(&job->folder, job->rows.reserve_bytes);
+    job->objects.is_abandoned = job->lacks_room;
+    return job->lacks_room ? EXIT_FAILED : rows_copy_admit(&job->rows, bytes);
+}
+
+/* Objects that do not fit are left out, because a failed backup would keep the old ones from
+ * expiring. */
 static int copy_objects(struct job *job)
 {
-    job->objects = (struct object_copy){.folder = &job->folder,
-                                        .backup = &job->backup,
-                                        .previous = job->objects.previous,
-                                        .settings = job->bucket_settings,
-                                        .quick = job->quick,
-                                        .admit = rows_copy_admit,
-                                        .arg = &job->rows};
-    return (job->bucket_settings[0] != '\0' ? object_copy_run : object_copy_omit)(&job->objects);
+    const struct object_copy start = {.folder = &job->folder,
+                                      .backup = &job->backup,
+                                      .previous = job->objects.previous,
+                                      .settings = job->bucket_settings,
+                                      .quick = job->quick,
+                                      .admit = admit_object,
+                                      .arg = job};
+    job->objects = start;
+    int rv = job->bucket_settings[0] != '\0' ? object_copy_run(&job->objects) : 0;
+    if (job->bucket_settings[0] != '\0' && !job->lacks_room) return rv;
+    job->bucket_settings = "";
+    job->objects = start;
+    return object_copy_omit(&job->objects);
 }
 
 /* Whether this command has read every file that the new backup needs. */
@@ -270,7 +287,7 @@ static int backup_make(struct job *job)
     rv = revocations_update(folder, job->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT,
                             &time_ms);
     /* The service keeps a head in the repository, but it may not be running. */
-    if (rv == 0 && job->repository.id != 0) rv = head_store_if_missing(folder, &job->survey.map);
+    if (rv == 0 && job->repository.id != 0) rv = head_list_nodes(folder, &job->survey.map);
     if (rv == 0) rv = at_rest_write(folder, at_rest_is_on(&job->survey));
     if (rv == 0) rv = copy_rows(job);
     int objects_rv = rv == 0 ? copy_objects(job) : 0;
@@ -315,17 +332,16 @@ static void backup_print(const struct job *job)
         backup->number, date_text(backup->time_ms, time), (double)job->rows.written_bytes / 1e6,
         job->rows.parts_count, PLURAL(backup->parts_count));
     if (job->repository.id != 0) output_text("it is in %s\n", job->folder.path);
+    const char *why = job->lacks_room ? "for lack of space on the node's disk"
+                                      : "without the buckets' settings beside parley.ini";
     if (objects->omitted_count > 0)
-        output_text("without logd.ini and chatd.ini beside parley.ini, it " BACKUP_OMITS,
-                    PLURAL(objects->omitted_count));
+        output_text("%s, it " BACKUP_OMITS, why, PLURAL(objects->omitted_count));
     if (job->bucket_settings[0] != '\0')
         output_text("it includes %" PRIu64 " S3 object%s; copied %" PRIu64 ", %s\n",
                     PLURAL(objects->count), objects->copied_count,
                     SIZE_TEXT(objects->copied_bytes));
     else if (omits_cold_history(job))
-        output_text(
-            "without logd.ini beside parley.ini, it leaves out cold history: a restore needs that "
-            "bucket too\n");
+        output_text("%s, it leaves out cold history: a restore needs that bucket too\n", why);
 }
 
 /* Poll all nodes. Fails if the listed ones belong to several clusters that are not superseded. */
@@ -417,7 +433,7 @@ const struct command COMMAND_BACKUP = {
         "may be s3://BUCKET/NAME, and defaults to this machine's repository. On a machine of the "
         "cluster, a backup includes the objects in its S3 buckets, and with a key, the settings in "
         "/etc/parley.",
-    .example = "parley backup /media/usb/parley --key /etc/parley/backup.key",
+    .example = "parley backup /media/usb/parley --key /etc/parley/recovery.json",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(backup_options, OPTIONS),
     .run = run,

@@ -93,7 +93,7 @@ int scheduled_repository_open(const struct backup_folder *folder, struct reposit
 {
     int rv = repository_load(folder, out);
     if (rv != 0 || out->id != 0) return rv;
-    const char *place = repository_replaced_by(folder);
+    const char *place = repository_replaced_by(folder->link->task, folder->path);
     if (place != NULL) return cli_fail(EXIT_FAILED, REPOSITORY_MOVED, folder->path, place);
     rv = repository_recall(folder, out);
     if (rv != 0 || out->id == 0) return rv;
@@ -122,14 +122,23 @@ bool scheduled_is_folder(struct task *task, const char *name)
     return name == NULL || (is_inside(name, dir) && is_inside(dir, name));
 }
 
+void scheduled_s3_options(struct task *task, const char *name, struct folder_options *options)
+{
+    const json_t *saved = scheduled_read(task);
+    const char *key = options->key;
+    /* Another server must not get the scheduled one's credentials. */
+    if (slice_starts_nocase(slice_str(name), REMOTE_SCHEME) &&
+        (options->s3_endpoint[0] == '\0' ||
+         json_is_text(json_object_get(saved, "s3-endpoint"), options->s3_endpoint)))
+        recovery_file_own_options(task, saved, options);
+    options->key = key;
+}
+
 void scheduled_options(struct task *task, const char *name, struct folder_options *options)
 {
     if (!is_inside(name, scheduled_folder(task))) return;
-    /* Another server must not get the scheduled one's credentials. */
-    if (options->s3_endpoint[0] == '\0' && slice_starts_nocase(slice_str(name), REMOTE_SCHEME))
-        recovery_file_own_options(task, scheduled_read(task), options);
-    else if (options->key[0] == '\0')
-        options->key = scheduled_key(task);
+    scheduled_s3_options(task, name, options);
+    if (options->key[0] == '\0') options->key = scheduled_key(task);
 }
 
 const char *scheduled_key(struct task *task)
@@ -154,7 +163,7 @@ static int try_newest(const struct backup_folder *folder)
     return err;
 }
 
-static bool needs_key(const struct backup_folder *folder)
+int folder_try_without_key(const struct backup_folder *folder)
 {
     struct backup_folder month = *folder;
     struct series series = {0};
@@ -165,7 +174,7 @@ static bool needs_key(const struct backup_folder *folder)
         err = try_newest(&month);
     }
     free(series.names);
-    return err == ERR_PERM;
+    return err;
 }
 
 int folder_find(const struct folder_options *given, struct cli_link *link, const char *name,
@@ -188,7 +197,7 @@ int folder_find(const struct folder_options *given, struct cli_link *link, const
     if (rv == 0 && options->key[0] != '\0' &&
         (!named || has_key ||
          (is_inside(name, scheduled_folder(link->task)) && repository_exists(out)) ||
-         (!options->writes && needs_key(out))))
+         (!options->writes && folder_try_without_key(out) == ERR_PERM)))
         rv = folder_use_key(out, options->key);
     return rv;
 }

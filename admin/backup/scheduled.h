@@ -35,9 +35,14 @@ uint64_t scheduled_rate_mib(struct task *task, const char *name);
  * them. */
 const char *scheduled_bucket_settings(struct task *task, const struct cli *cli);
 
+/* If `name` is a bucket, add the scheduled S3 options, unless `options` name another server. */
+void scheduled_s3_options(struct task *task, const char *name, struct folder_options *options);
 /* If `name` is the scheduled folder or is inside it, add its key and S3 options. */
 void scheduled_options(struct task *task, const char *name, struct folder_options *options);
 const char *scheduled_key(struct task *task); /* The key file of the scheduled folder, or "". */
+/* Load the newest backup of a folder that has no key yet. Returns 0, ERR_PERM if it is encrypted,
+ * or another ERR_*. */
+MUST_CHECK int folder_try_without_key(const struct backup_folder *folder);
 /* Call folder_locate and folder_use_key. `name` may be a recovery file, or NULL for the scheduled
  * folder. Returns 0, or an exit code after its message. */
 MUST_CHECK int folder_find(const struct folder_options *given, struct cli_link *link,

@@ -10,7 +10,7 @@
 /* Record the backup's time, unless a later backup is recorded. Returns 0, or an exit code after
  * printing an error. */
 MUST_CHECK int verified_record(struct cli_link *link, const struct backup *backup);
-/* Whether `backup verify --record` has reported damage at or below `path`, in this folder. That
+/* Whether `backup verify` has reported damage at or below `path`, in this folder. That
  * excludes another machine's own folder at the same path. */
 bool damage_is_reported(const struct backup_folder *folder, const char *path);
 

@@ -41,8 +41,8 @@ enum { RECORD_MS = 3000 };
 
 /* The cold history that a backup refers to. */
 struct cold {
-    /* Otherwise the records are only counted, because the backup has copies of them, or this
-     * machine has no settings for the bucket. */
+    /* Set if the records are read from the bucket. They are only counted if the backup has copies
+     * of them, or if this machine lacks the bucket's settings. */
     bool checked;
     struct buckets buckets;
     struct cold_check check;

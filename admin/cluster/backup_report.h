@@ -9,9 +9,10 @@
 /* In a folder's record, the time of its oldest backup, if the backups leave out cold history. */
 #define BACKUP_NEEDS_COLD_MS "needs_cold_since_ms"
 
-/* The end of a sentence about a backup. It takes PLURAL(count). */
 /* In the record of a folder: the place to which the backups have moved from there. */
 #define BACKUP_REPLACED_BY "replaced_by"
+
+/* The end of a sentence about a backup. It takes PLURAL(count). */
 #define BACKUP_OMITS "leaves out %" PRIu64 " upload%s in S3: a restore needs that bucket too\n"
 
 /* Return an array, which the task owns, with the last backup in each folder that is in use.

@@ -38,9 +38,7 @@ static json_t *check_backup(const json_t *backups)
                 "the backup is more than a minute old: check that parley-backup-continuous runs";
         else if (health_number(backup, "uploads_omitted") > 0 ||
                  health_flag(backup, "cold_omitted"))
-            advice =
-                "the backup leaves out S3 objects: give the machine that makes it the buckets' "
-                "settings in logd.ini and chatd.ini";
+            advice = "the backup leaves out S3 objects: run `parley backup` to see why";
         else
             return NULL;
     }

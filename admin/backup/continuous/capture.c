@@ -105,6 +105,7 @@ static int copy_objects(struct draft *draft)
 {
     char dir[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
     struct capture *capture = draft->capture;
+    if (!space_allows_objects(&capture->folder, capture->reserve_bytes)) return 0;
     struct object_copy copy = {.folder = &capture->folder,
                                .settings = capture->objects,
                                .admit = check_space,

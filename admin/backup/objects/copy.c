@@ -343,8 +343,9 @@ static int copy_and_save(struct copier *copier)
     int rv = copy_all(copier);
     inventory_sort(&copier->needed);
     copy->count = copier->needed.count;
-    err = pool_save_inventory(&copier->pool, copy->folder->path, copy->backup->number,
-                              &copier->needed);
+    if (!copy->is_abandoned)
+        err = pool_save_inventory(&copier->pool, copy->folder->path, copy->backup->number,
+                                  &copier->needed);
     env_file_close(copy->folder->env, lock);
     return err != 0 ? pool_fail(&copier->pool, err) : rv;
 }
@@ -365,7 +366,8 @@ int object_copy_run(struct object_copy *copy)
     pool_init(&copier.pool, copy->folder);
     int rv = list_needed(&copier);
     if (rv == 0) rv = copy_and_save(&copier);
-    if (save_marker(copy->folder, copy->backup->number) != 0) rv = EXIT_FAILED;
+    if (!copy->is_abandoned && save_marker(copy->folder, copy->backup->number) != 0)
+        rv = EXIT_FAILED;
     buckets_close(&copier.buckets);
     backup_free(&copier.previous);
     buf_free(&copier.changed_files);

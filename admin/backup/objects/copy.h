@@ -18,6 +18,7 @@ struct object_copy {
     /* Called before each write. It may sleep to limit the rate, or return an exit code to abort. */
     int (*admit)(void *arg, uint64_t bytes);
     void *arg;
+    bool is_abandoned; /* `admit` may set this, so that no list of objects is saved. */
 
     uint64_t count, copied_count, copied_bytes, omitted_count;
 };

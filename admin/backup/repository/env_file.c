@@ -2,6 +2,7 @@
  * EnvironmentFile, except that a comment may follow a value. */
 #include "admin/backup/repository/env_file.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 
 #include "admin/backup/folder.h"
@@ -12,6 +13,10 @@
 #include "raft/program/settings.h"
 
 #define PREFIX "PARLEY_BACKUP_"
+#define VALID_NAMES                                                                           \
+    PREFIX                                                                                    \
+    "@(DIR|MONTHS|QUICK|SETTINGS|OBJECTS|KEEP|RATE|?(VERIFY_)OPTIONS|?(VERIFY_|REVOCATIONS_)" \
+    "EVERY)"
 #define SPACES " \t\r\n"
 
 /* Cut the value off the text at *rest, and advance that to the next line. */
@@ -33,8 +38,9 @@ static char *take_value(char **rest)
     return value;
 }
 
-/* Return the variables by their names without PREFIX. */
-static json_t *read_variables(struct task *task)
+/* Return the variables by their names without PREFIX. Sets *invalid if a line looks like a mistake.
+ */
+static json_t *read_variables(struct task *task, bool *invalid)
 {
     char path[CLI_PATH_BYTES], why[SETTINGS_WHY_BYTES];
     json_t *variables = db_json(task, json_object());
@@ -47,10 +53,13 @@ static json_t *read_variables(struct task *task)
         char *name = rest + strspn(rest, SPACES), *equals = name + strcspn(name, "=\n");
         rest = *equals == '=' && starts_with(name, PREFIX) ? equals + 1 : NULL;
         if (rest == NULL) {
+            *invalid |=
+                strchr("#;", *name) == NULL && (*equals != '=' || starts_with(name, "export"));
             rest = strchr(name, '\n');
             continue;
         }
         name[strcspn(name, " \t=")] = '\0';
+        *invalid |= fnmatch(VALID_NAMES, name, FNM_EXTMATCH) != 0;
         json_object_set_new_nocheck(variables, name + strlen(PREFIX),
                                     json_string_nocheck(take_value(&rest)));
     }
@@ -84,11 +93,14 @@ static void add_number(const json_t *variables, const char *variable, json_t *ou
 
 json_t *backup_env_convert(struct task *task)
 {
-    const json_t *variables = read_variables(task);
+    bool invalid = false;
+    const json_t *variables = read_variables(task, &invalid);
     struct slice folder = json_member_slice(variables, "DIR");
     struct slice keep = json_member_slice(variables, "KEEP");
     struct slice months = json_member_slice(variables, "MONTHS");
     if (folder.len == 0) return NULL;
+    /* Version 0.5 deleted nothing while a line was invalid. */
+    if (invalid || (keep.len > 0 && strstr(keep.data, "--") == NULL)) keep = slice_str("invalid");
     if (keep.len == 0 && months.len > 0 && slice_starts(folder, "/"))
         keep = task_format(task, "months=%s", (const char *)months.data);
     json_t *every = json_object();

@@ -67,6 +67,18 @@ static int load(const struct backup_folder *folder, const char *name, struct hea
 
 /* ---- writing ---- */
 
+/* Returns 0 or an ERR_*. */
+static int delete_all(const struct backup_folder *folder, json_t *names)
+{
+    int err = 0;
+    for (void *at = json_object_iter(names); at != NULL && (err == 0 || err == ERR_NOT_FOUND);
+         at = json_object_iter_next(names, at))
+        err = env_unlink(folder->env, path_of(folder, json_object_iter_key(at)));
+    /* A bucket that keeps its objects locked must still get new heads. */
+    return err == ERR_NOT_FOUND || (err == ERR_IO && remote_clear_refusal(folder->remote)) ? 0
+                                                                                           : err;
+}
+
 /* The first call also deletes the heads of other writers. Returns 0 or an ERR_*. */
 static int delete_earlier(const struct backup_folder *folder, const char *previous,
                           const char *current)
@@ -75,12 +87,7 @@ static int delete_earlier(const struct backup_folder *folder, const char *previo
     int err = previous[0] == '\0' ? list_into(folder, path_of(folder, ""), names) : 0;
     if (previous[0] != '\0') add_name(names, previous);
     json_object_del(names, current);
-    for (void *at = json_object_iter(names); at != NULL && (err == 0 || err == ERR_NOT_FOUND);
-         at = json_object_iter_next(names, at))
-        err = env_unlink(folder->env, path_of(folder, json_object_iter_key(at)));
-    /* A bucket that keeps its objects locked must still get new heads. */
-    return err == ERR_NOT_FOUND || (err == ERR_IO && remote_clear_refusal(folder->remote)) ? 0
-                                                                                           : err;
+    return err != 0 ? err : delete_all(folder, names);
 }
 
 static struct slice addresses_of(struct task *task, const struct identity *map)
@@ -119,15 +126,6 @@ int head_store(const struct backup_folder *folder, uint64_t renewal_ms, const st
     return err == 0 ? 0 : folder_fail(folder, dir, err);
 }
 
-int head_store_if_missing(const struct backup_folder *folder, const struct identity *map)
-{
-    json_t *names = db_json(folder->link->task, json_object());
-    int err = list_into(folder, path_of(folder, ""), names);
-    if (err != 0) return folder_fail(folder, path_of(folder, ""), err);
-    return json_object_size(names) > 0 ? 0
-                                       : head_store(folder, 0, map, &(struct repository_head){0});
-}
-
 bool head_is_stored(const struct backup_folder *folder, const struct repository_head *head)
 {
     int err = load(folder, head->name, &(struct head_content){0});
@@ -147,6 +145,26 @@ static const char *newest_of(json_t *names)
             newest = name;
     }
     return newest;
+}
+
+int head_list_nodes(const struct backup_folder *folder, const struct identity *map)
+{
+    struct task *task = folder->link->task;
+    json_t *names = db_json(task, json_object());
+    struct head_content head = {0};
+    int err = list_into(folder, path_of(folder, ""), names);
+    const char *newest = newest_of(names);
+    if (err == 0 && newest != NULL) err = load(folder, newest, &head);
+    /* A head that is gone has just been renewed. */
+    if (err == ERR_NOT_FOUND) return 0;
+    if (err != 0 && !folder_is_damage(folder, err))
+        return folder_fail(folder, path_of(folder, ""), err);
+    if (head.cluster == map->cluster &&
+        (head.renewal_ms > 0 || slice_equal(head.nodes, addresses_of(task, map))))
+        return 0;
+    int rv = head_store(folder, 0, map, &(struct repository_head){0});
+    err = rv == 0 ? delete_all(folder, names) : 0;
+    return err == 0 ? rv : folder_fail(folder, path_of(folder, ""), err);
 }
 
 /* Set *advanced as soon as there is a head or a segment that `names` lacks. With neither a lease

@@ -25,10 +25,8 @@ struct repository_head {
  * the nodes of `map`. Delete the earlier heads. */
 MUST_CHECK int head_store(const struct backup_folder *folder, uint64_t renewal_ms,
                           const struct identity *map, struct repository_head *head);
-/* Unless there is a head, store one that only lists the nodes. It promises nothing, so it is not a
- * lease. */
-MUST_CHECK int head_store_if_missing(const struct backup_folder *folder,
-                                     const struct identity *map);
+/* Make sure that a head lists the nodes even if no service runs. Such a head is not a lease. */
+MUST_CHECK int head_list_nodes(const struct backup_folder *folder, const struct identity *map);
 /* Whether the head can be read back. This prints nothing. */
 bool head_is_stored(const struct backup_folder *folder, const struct repository_head *head);
 /* Fail if a cluster still writes to the repository that has `folder`. With a lease, this takes one

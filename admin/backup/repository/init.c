@@ -2,10 +2,10 @@
  *
  * The command writes the key, the identity, the cluster's record, any former repository's pointer
  * and the recovery file, in that order, so the service switches only to a folder that works. After
- * an interruption, run it again.
+ * an interruption, run it again, because the former repository may already be closed.
  *
  * With --new-key, the key is first written to NEXT_KEY_FILE. It replaces KEY_FILE only once the new
- * folder works, so a failure leaves the scheduled backups running. */
+ * folder works. */
 #include <errno.h>
 #include <fcntl.h>
 #include <openssl/rand.h>
@@ -31,6 +31,7 @@
 #include "chatd/db/cluster.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 #define KEY_FILE "backup.key"
 #define NEXT_KEY_FILE KEY_FILE ".new"
@@ -46,7 +47,7 @@ static const struct command_option OPTIONS[] = {
     {"keep", "RULES", THINNING_HELP " (default: " THINNING_DEFAULT ")",
      OPTION_NONEMPTY(init_options, keep)},
     {"every", "SECONDS",
-     "Make a backup at this interval; a list sets the other jobs' too (default: "
+     "Make a backup at this interval, or set each job's interval with a list (default: "
      "backup=3600,revocations=60,verify=86400)",
      OPTION_NONEMPTY(init_options, every)},
     {"rate", "MIB", "Limit backups to MIB mebibytes per second (default: 32)",
@@ -65,10 +66,11 @@ struct init {
     bool named; /* FOLDER was given. */
     bool needs_new_key;
     char default_key[CLI_PATH_BYTES];
-    const json_t *saved;    /* The result of scheduled_read. */
-    json_t *schedule;       /* The intervals and the rate, for the new recovery file. */
-    const char *old_folder; /* The scheduled folder that FOLDER replaces, or NULL. */
-    const char *old_file;   /* Where the recovery file of `old_folder` is kept, or NULL. */
+    const json_t *saved;       /* The result of scheduled_read. */
+    json_t *schedule;          /* The intervals and the rate, for the new recovery file. */
+    const char *old_folder;    /* The scheduled folder that FOLDER replaces, or NULL. */
+    const char *missed_folder; /* The repository to which another machine has moved, or NULL. */
+    const char *old_file;      /* Where the recovery file of `old_folder` is kept, or NULL. */
     struct thinning_rules rules;
     struct backup_folder folder;
     struct repository repository;
@@ -152,7 +154,7 @@ static int open_for_new_key(struct init *init, struct cli_link *link, const char
 static int open_folder(struct init *init, struct cli_link *link, const char *name)
 {
     struct folder_options *options = &init->options.folder;
-    const char *dir = scheduled_folder(init->task);
+    const char *dir = scheduled_folder(init->task), *given = name;
     int rv = init->named ? recovery_file_open(init->task, &name, options)
                          : scheduled_require_folder(init->task, &name);
     if (rv != 0) return rv;
@@ -160,14 +162,17 @@ static int open_folder(struct init *init, struct cli_link *link, const char *nam
     if (init->options.new_key && (!init->named || options->key[0] != '\0'))
         return cli_fail(EXIT_USAGE, "--new-key needs a new FOLDER, and cannot be used with --key");
     if (dir[0] != '\0' && !scheduled_is_folder(init->task, name)) init->old_folder = dir;
-    scheduled_options(init->task, name, options);
+    scheduled_s3_options(init->task, name, options);
     if (init->options.new_key) return open_for_new_key(init, link, name);
-    if (options->key[0] == '\0') options->key = scheduled_key(init->task);
-    if (options->key[0] == '\0' && init->named) {
+    bool is_from_file = init->named && name != given;
+    if (options->key[0] == '\0' && !is_from_file) options->key = scheduled_key(init->task);
+    rv = folder_locate(options, link, name, &init->folder);
+    /* Existing backups without a key go on without one, unless they would replace others. */
+    if (rv == 0 && options->key[0] == '\0' && init->named && !is_from_file &&
+        (init->old_folder != NULL || folder_try_without_key(&init->folder) != 0)) {
         options->key = machine_path(KEY_FILE, init->default_key);
         init->needs_new_key = !machine_has(KEY_FILE);
     }
-    rv = folder_locate(options, link, name, &init->folder);
     if (rv == 0 && options->key[0] != '\0' && !init->needs_new_key)
         rv = folder_use_key(&init->folder, options->key);
     return rv != 0 ? rv : repository_load(&init->folder, &init->repository);
@@ -215,16 +220,31 @@ static int take_over(const struct init *init, const char *problem)
     return rv != 0 ? rv : ownership_require_majority_lost(init->cli, writer, "Use another folder");
 }
 
+/* Only a machine that uses the cluster's current repository can leave a pointer there. */
+static int check_missed_move(struct init *init)
+{
+    const char *own = scheduled_folder(init->task);
+    const char *current = repository_replaced_by(init->task, own);
+    if (current == NULL) current = repository_replaced_by(init->task, init->folder.path);
+    if (current == NULL || strcmp(current, own) == 0 || strcmp(current, init->folder.path) == 0)
+        return 0;
+    init->missed_folder = current;
+    return prompt_deletion(
+               init->folder.link,
+               "The cluster's backups have moved to %s, so this machine needs that repository's "
+               "recovery file. If you continue "
+               "with %s instead, a restore from the other one undoes all later deletions and bans.",
+               current, init->folder.path) == 0
+               ? 0
+               : EXIT_FAILED;
+}
+
 static int check_owner(struct init *init)
 {
     const char *path = init->folder.path, *problem = NULL;
     const struct repository *repository = &init->repository;
     if (init->needs_new_key && (init->last_writer != 0 || repository->generation > 0))
         return cli_fail(EXIT_FAILED, "%s has backups without a key: use another folder", path);
-    /* Only a machine that uses the newer place can leave a pointer there. */
-    const char *place = repository_replaced_by(&init->folder);
-    if (place != NULL && (init->old_folder == NULL || !scheduled_is_folder(init->task, place)))
-        return cli_fail(EXIT_FAILED, REPOSITORY_MOVED, path, place);
     int rv = repository_recall(&init->folder, &init->repository);
     if (rv != 0 || (repository->id != 0 && repository->cluster == 0)) return rv;
     if (repository->generation == 0 && init->last_writer != 0 &&
@@ -260,12 +280,11 @@ static void inherit_rules(struct init *init)
         init->rules = (struct thinning_rules){0};
         if (!thinning_parse(converted, &init->rules))
             fprintf(stderr,
-                    "parley: warning: the retention rules in backup.env are invalid, so all "
-                    "backups are kept: run `parley backup init --keep RULES`\n");
+                    "parley: warning: backup.env has an invalid line, so all backups are kept: run "
+                    "`parley backup init --keep RULES`\n");
         if (thinning_has_rules(&stored)) thinning_widen(&init->rules, &stored);
-    } else if (is_new) {
-        const char *recorded = repository_recorded_rules(init->task);
-        (void)!thinning_parse(recorded != NULL ? recorded : THINNING_DEFAULT, &init->rules);
+    } else if (is_new && !repository_recorded_rules(init->task, &init->rules)) {
+        CHECK(thinning_parse(THINNING_DEFAULT, &init->rules));
     }
 }
 
@@ -380,14 +399,20 @@ static int print_result(const struct init *init)
     return 0;
 }
 
+static int record_move(const struct init *init, const char *old)
+{
+    int err = repository_record_move(init->task, old, init->folder.path);
+    return err == 0 ? 0
+                    : cli_fail(EXIT_FAILED,
+                               "cannot record the move in the cluster: %s; run this command again",
+                               err_text(err));
+}
+
 static int leave_old_folder(struct init *init, struct cli_link *link)
 {
     successor_record(link, init->folder.path);
-    int err = repository_record_move(init->task, init->old_folder, init->folder.path);
-    if (err != 0)
-        return cli_fail(EXIT_FAILED,
-                        "cannot record the move in the cluster: %s; run this command again",
-                        err_text(err));
+    int rv = record_move(init, init->old_folder);
+    if (rv != 0) return rv;
     if (conditions_reported(link, REPORT_BACKUP_DAMAGED, init->old_folder))
         conditions_clear(link, REPORT_BACKUP_DAMAGED);
     return keep_old(init, RECOVERY_FILE, &init->old_file);
@@ -397,6 +422,7 @@ static int switch_to_folder(struct init *init, struct cli_link *link)
 {
     int rv = init->needs_new_key ? create_key(init) : 0;
     if (rv == 0) rv = save_identity(init);
+    if (rv == 0 && init->missed_folder != NULL) rv = record_move(init, init->missed_folder);
     if (rv == 0 && init->old_folder != NULL) rv = leave_old_folder(init, link);
     if (rv == 0 && init->options.new_key) rv = replace_key(init);
     return rv != 0 ? rv
@@ -417,11 +443,17 @@ static int run(struct cli *cli)
     rv = plan_schedule(&init, cli->words[0]);
     if (rv == 0) rv = open_folder(&init, cli->link, cli->words[0]);
     if (rv == 0) rv = find_last_writer(&init);
+    if (rv == 0) rv = check_missed_move(&init);
     if (rv == 0) rv = check_owner(&init);
     if (rv == 0) rv = check_bucket_rules(&init);
     if (rv == 0 && given->keep[0] == '\0') inherit_rules(&init);
     if (rv == 0) rv = switch_to_folder(&init, cli->link);
     if (rv == 0) rv = print_result(&init);
+    if (rv == 0 && given->keep[0] != '\0' && machine_has("backup.env") &&
+        client_level(cli->link->client) <= LEVEL_FLOOR)
+        fprintf(stderr,
+                "parley: warning: version 0.5 deletes backups by the rules in backup.env, so "
+                "change those too before a rollback\n");
     folder_close(&init.folder);
     return rv;
 }

@@ -14,7 +14,7 @@
 
 /* Return the members of the file at `path`, or NULL. This prints nothing. */
 json_t *recovery_file_read(struct task *task, const char *path);
-/* Fill the empty ones of `options` from the members of this machine's own file. */
+/* Set the options that were not given from the members of this machine's own file. */
 void recovery_file_own_options(struct task *task, const json_t *file,
                                struct folder_options *options);
 /* If *name is a file, replace it with the place that the file names, and fill in `options`. */

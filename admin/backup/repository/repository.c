@@ -166,16 +166,15 @@ static bool is_of_this_cluster(struct task *task, const json_t *record)
 }
 
 /* All local folders at one path count as one place, because the machines share a recovery file. */
-const char *repository_replaced_by(const struct backup_folder *folder)
+const char *repository_replaced_by(struct task *task, const char *path)
 {
-    struct task *task = folder->link->task;
     json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
     const char *name;
     json_object_foreach(all, name, record)
     {
         const char *place = json_string_value(json_object_get(record, BACKUP_REPLACED_BY));
         if (place != NULL && is_of_this_cluster(task, record) &&
-            json_is_text(json_object_get(record, "folder"), path_in(folder, "")))
+            json_is_text(json_object_get(record, "folder"), path))
             return place;
     }
     return NULL;
@@ -209,7 +208,7 @@ int repository_record(const struct backup_folder *folder, const struct repositor
     if (host[0] != '\0') json_object_set_new(facts, "machine", json_of_uint(machine_number()));
     /* A backup may end after a move. */
     const char *place = json_object_get(facts, BACKUP_REPLACED_BY) == NULL && repository->id != 0
-                            ? repository_replaced_by(folder)
+                            ? repository_replaced_by(folder->link->task, path_in(folder, ""))
                             : NULL;
     json_object_del(facts, BACKUP_REPLACED_BY);
     if (place != NULL) mark_replaced(facts, place);
@@ -222,22 +221,13 @@ int repository_record(const struct backup_folder *folder, const struct repositor
 int repository_record_move(struct task *task, const char *old, const char *place)
 {
     json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
-    const char *name, *skipped = old;
+    const char *name;
     int err = all == NULL ? ERR_NO_LEADER : 0;
-    /* This machine may have missed an earlier move, whose target is then replaced too. */
-    json_object_foreach(all, name, record)
-    {
-        if (is_of_this_cluster(task, record) &&
-            json_is_text(json_object_get(record, "folder"), old) &&
-            json_object_get(record, BACKUP_REPLACED_BY) != NULL)
-            skipped = task_copy(task, json_member_slice(record, BACKUP_REPLACED_BY)).data;
-    }
     json_object_foreach(all, name, record)
     {
         const json_t *folder = json_object_get(record, "folder");
         const json_t *successor = json_object_get(record, BACKUP_REPLACED_BY);
-        bool is_old =
-            json_is_text(folder, old) || json_is_text(folder, skipped) || successor != NULL;
+        bool is_old = json_is_text(folder, old) || successor != NULL;
         if (err != 0 || !is_old || !is_of_this_cluster(task, record) ||
             json_is_text(successor, place))
             continue;
@@ -276,18 +266,21 @@ json_t *repository_recorded(const struct backup_folder *folder, const struct rep
     return found ? record : NULL;
 }
 
-const char *repository_recorded_rules(struct task *task)
+bool repository_recorded_rules(struct task *task, struct thinning_rules *out)
 {
     json_t *all = records_read(task, HEALTH_STREAM, RECORD_BACKUP_FOLDER), *record;
-    const json_t *newest = NULL;
     const char *name;
+    bool found = false;
     json_object_foreach(all, name, record)
     {
-        if (json_is_string(json_object_get(record, "keep")) &&
-            health_number(record, "updated_ms") > health_number(newest, "updated_ms"))
-            newest = record;
+        const char *keep = json_string_value(json_object_get(record, "keep"));
+        if (keep == NULL || json_object_get(record, BACKUP_REPLACED_BY) != NULL) continue;
+        struct thinning_rules rules = repository_rules(&(struct repository){.keep = keep});
+        if (found) thinning_widen(&rules, out);
+        *out = rules;
+        found = true;
     }
-    return json_string_value(json_object_get(newest, "keep"));
+    return found;
 }
 
 int repository_recall(const struct backup_folder *folder, struct repository *repository)
@@ -339,7 +332,9 @@ int repository_problem(const struct backup_folder *folder, const struct reposito
 
 int repository_check(const struct backup_folder *folder, const struct repository *repository)
 {
-    const char *problem, *place = repository->id != 0 ? repository_replaced_by(folder) : NULL;
+    const char *problem, *place = repository->id != 0 ? repository_replaced_by(folder->link->task,
+                                                                               path_in(folder, ""))
+                                                      : NULL;
     if (place != NULL) return cli_fail(EXIT_FAILED, REPOSITORY_MOVED, path_in(folder, ""), place);
     int rv = repository_problem(folder, repository, false, &problem);
     return rv != 0 || problem == NULL
@@ -367,7 +362,8 @@ int repository_check_destination(const struct backup_folder *folder,
     return rv != 0 || series.count == 0
                ? rv
                : cli_fail(EXIT_FAILED,
-                          "%s has monthly subfolders, but is not a repository yet: run `parley "
-                          "backup init %s`, which keeps its backups",
+                          "%s has monthly subfolders, but is not a repository. To make it the "
+                          "cluster's repository, and keep its backups, run `parley backup init "
+                          "%s`. For a one-off backup, name an empty folder",
                           folder->path, folder->path);
 }

@@ -15,7 +15,7 @@
 
 #define REPOSITORY_MOVED                                                                     \
     "the cluster's backups have moved from %s to %s: run `parley backup init` with the new " \
-    "recovery file, or repeat it where it was interrupted"
+    "recovery file, or repeat the command that moved them"
 #define REPOSITORY_MISSING "%s is not a repository yet: run `parley backup init`"
 
 struct repository {
@@ -45,8 +45,8 @@ MUST_CHECK int repository_recall(const struct backup_folder *folder, struct repo
 MUST_CHECK int repository_save(const struct backup_folder *folder, struct repository *repository);
 
 /* Set *problem to the reason why the connected cluster must not write to the folder, or to NULL.
- * `is_empty` says that the folder has no backup, which matters for the monthly folders that were no
- * repositories, up to version 0.5. */
+ * `is_empty` says that the folder has no backup. That matters for a monthly folder of version 0.5
+ * that has no identity. */
 MUST_CHECK int repository_problem(const struct backup_folder *folder,
                                   const struct repository *repository, bool is_empty,
                                   const char **problem);
@@ -57,20 +57,21 @@ MUST_CHECK int repository_check(const struct backup_folder *folder,
  * only one-off backups. */
 MUST_CHECK int repository_check_destination(const struct backup_folder *folder,
                                             const struct repository *repository);
-/* Replace the cluster's record of the folder with `facts`, which is taken. All folders that are no
- * repositories share one record. The record of a move stays, unless `facts` has null for it.
- * Returns 0 or an ERR_*. */
+/* Replace the cluster's record of the folder with `facts`, which is taken. All folders with one-off
+ * backups share one record. The record of a move stays, unless `facts` has null for it. Returns 0
+ * or an ERR_*. */
 MUST_CHECK int repository_record(const struct backup_folder *folder,
                                  const struct repository *repository, json_t *facts);
 /* Return the cluster's record of the folder if it is about this repository, or else NULL. */
 json_t *repository_recorded(const struct backup_folder *folder,
                             const struct repository *repository);
-/* Return the rules of the repository that the cluster has used last, or NULL. */
-const char *repository_recorded_rules(struct task *task);
+/* Set *out to keep all that the cluster's current repositories keep. Returns false if it has none.
+ */
+MUST_CHECK bool repository_recorded_rules(struct task *task, struct thinning_rules *out);
 /* Record that `place` replaces the repositories at `old` on all machines, so that nothing writes to
  * those any longer. Returns 0 or an ERR_*. */
 MUST_CHECK int repository_record_move(struct task *task, const char *old, const char *place);
-/* Return the place that has replaced the folder according to the cluster, or NULL. */
-const char *repository_replaced_by(const struct backup_folder *folder);
+/* Return the place that has replaced the one at `path` according to the cluster, or NULL. */
+const char *repository_replaced_by(struct task *task, const char *path);
 
 #endif /* ADMIN_BACKUP_REPOSITORY_REPOSITORY_H_ */

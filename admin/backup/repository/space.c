@@ -25,6 +25,14 @@ uint64_t space_reserve(const struct backup_folder *folder, const struct survey *
     return bytes;
 }
 
+bool space_allows_objects(const struct backup_folder *folder, uint64_t reserve_bytes)
+{
+    uint64_t free_bytes;
+    /* The reserve includes an eighth of the data. */
+    return reserve_bytes == 0 || env_disk_free(folder->env, folder->path, &free_bytes) != 0 ||
+           free_bytes / 9 >= reserve_bytes;
+}
+
 int space_require(const struct backup_folder *folder, uint64_t reserve_bytes, uint64_t bytes)
 {
     uint64_t free_bytes;

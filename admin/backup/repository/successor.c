@@ -25,10 +25,14 @@ void successor_record(struct cli_link *link, const char *place)
     /* Another machine may have left the same pointer. */
     const char *known = NULL;
     if (rv == 0) rv = successor_read(&old, &known);
-    if (rv == 0 && repository.cluster == client_cluster(link->client) && known == NULL) {
+    if (rv == 0 && repository.cluster == client_cluster(link->client) &&
+        (known == NULL || strcmp(known, place) != 0)) {
         /* The pointer has the current identity's number, so any later identity outranks it. */
+        if (known != NULL) rv = repository_save(&old, &repository);
         folder_file_path(path, dir_of(&old), repository.generation, SUFFIX);
-        int err = backup_file_save(old.env, dir_of(&old), path, &old.named_key, slice_str(place));
+        int err = rv != 0 ? 0
+                          : backup_file_save(old.env, dir_of(&old), path, &old.named_key,
+                                             slice_str(place));
         if (err != 0) rv = folder_fail(&old, path, err);
     }
     if (rv != 0)

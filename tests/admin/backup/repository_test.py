@@ -205,10 +205,10 @@ class Repository(MonthlyCase):
 
     def test_each_machine_points_its_own_folder_to_the_new_repository(self) -> None:
         second = self.on_second_machine()
-        cli("backup", "init", "own-1").ok()
-        cli("backup", "init", "own-2", "--key", "etc/backup.key", env=second).ok()
+        cli("backup", "init", "own-1", "--keep", "monthly=84").ok()
+        cli("backup", "init", "own-2", "--key", "etc/backup.key", "--keep", "last=2", env=second).ok()
         cli("backup", env=second).ok()
-        cli("backup", "init", "backups").ok()
+        cli("backup", "init", "backups").want("no rule is lost", 0, "last=2,monthly=84")
         cli("backup", "init", "etc/recovery.json", env=second).ok()
         cli("backup").ok()
         cli("restore", "own-2", "--dry-run", env=second).want("its successor", 0, "have moved")
@@ -224,7 +224,7 @@ class Repository(MonthlyCase):
         self.assertEqual(list(Path("new").glob("repository/*.successor")), [])
         status = cli("status").want("the new place is empty", 0, "have moved from", "there is no backup")
         self.assertNotIn("would lose the last", status.out)
-        for words in *WRITERS, ["backup", "init"], ["backup", "init", "old", "--yes"]:
+        for words in *WRITERS, ["backup", "init"], ["backup", "init", "third"]:
             cli(*words, env=second).want("it is told", 1, "have moved", "recovery file")
         shutil.copytree("old", "copy")
         shutil.rmtree("old")
@@ -233,6 +233,10 @@ class Repository(MonthlyCase):
         cli("backup", "init", "old").ok()
         cli("backup", env=second).ok()
         self.assertEqual([one.get("replaced_by") for one in cli("status", "--json").json["backups"]], [None])
+        cli("backup", "init", "lost").ok()
+        cli("backup", "init", "--yes", env=second).want("the first machine is lost with its repository", 0)
+        cli("backup", env=second).ok()
+        self.refused("have moved")
 
     def test_a_renewed_login_is_used_but_no_file_that_another_machine_names(self) -> None:
         store = StrictS3(self.addCleanup, secret="word")
@@ -243,6 +247,7 @@ class Repository(MonthlyCase):
         second = self.on_second_machine()
         cli("backup", "init", "etc/recovery.json", env=second).want("it uses the copy", 0)
         self.assertNotIn("s3-login", json.loads(Path("second/recovery.json").read_text()))
+        cli("backup", "init", "s3://safe/b", env=second).want("a move on the same server", 0)
         cli("backup", env=second).ok()
 
     def test_a_damaged_recovery_file_is_named_and_its_copy_repairs_it(self) -> None:
@@ -272,6 +277,8 @@ class Repository(MonthlyCase):
         self.parley("backup", "init", "backups", *second).want("no flag", 1, "--yes")
         self.parley("backup", "init", "backups", "--yes", *second).want("its rules", 0, "monthly=12")
         self.parley("backup", *second).ok()
+        self.cluster.start(3)
+        cli("restore", "backups", "--nodes", at(3)).want("the head has the new nodes", 1, "1 of its 1 nodes respond")
         self.start()
         self.refused("belongs to another cluster", "backups")
 
@@ -282,8 +289,10 @@ class Repository(MonthlyCase):
         start = (f'# Ours.\nTZ=UTC\nPARLEY_BACKUP_DIR="{folder}"\r\n\r\nPARLEY_BACKUP_EVERY = 7200\n'
                  f"PARLEY_BACKUP_OPTIONS=--key \\\n {os.path.abspath('etc/backup.key')}\nPARLEY_BACKUP_RATE=5\n")
         for line, rules in (("MONTHS=2 # two", "monthly=12,months=2"),
-                            ("KEEP='--keep-daily 3\n  --keep-monthly=1'", "daily=3,monthly=12,months=2"),
-                            ("KEEP=--keep-dayly 3", "all backups are kept")):
+                            ("KEEP='--keep-daily 3\n  --keep-monthly=1'", "daily=3,monthly=12"),
+                            *((typo, "all backups are kept") for typo in ("KEEP=30", "MONTHS=1\nPARLEY_BACKUP_KEPP=x",
+                                                                          "MONTHS=1\nexport PARLEY_BACKUP_KEEP=x"))):
+            cli("backup", "init", "--keep", "monthly=12").ok()
             os.remove("etc/recovery.json")
             ENV.write_text(text := f"{start}PARLEY_BACKUP_{line}", "utf-8-sig")
             self.parley("backup", "verify").want("before the conversion", 0, "intact")
@@ -329,6 +338,8 @@ class Repository(MonthlyCase):
             cli(*words).ok()
         self.parley("backup", "forget", "--yes", "plain", "--keep", "last=1").want("no date", 0, "--full")
         self.assertTrue(has_text("plain") and has_text("backups"))
+        for place in "backups", "etc/recovery.json":
+            cli("backup", "init", place).want("it goes on without a key", 0, "no key")
         self.parley("backup", "plain", "--full").ok()
         cli("backup", "forget", "--yes", "plain", "--keep", "last=1").ok()
         self.assertFalse(has_text("plain"))

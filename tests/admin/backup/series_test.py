@@ -12,7 +12,8 @@ from pathlib import Path
 if "IN_MOUNT_NAMESPACE" not in os.environ:  # The small disks are mounts.
     os.execvp("unshare", ["unshare", "--map-root-user", "--mount", "env", "IN_MOUNT_NAMESPACE=1", *sys.orig_argv])
 
-from kit import MonthlyCase, StrictS3, cli, clock_at, main, overwrite, request, run, until
+from kit import MonthlyCase, StrictS3, cli, clock_at, main, overwrite, request, run, until, write_settings
+from with_buckets import WithBuckets
 
 CHAT = "d/alice/alice"
 
@@ -212,11 +213,11 @@ class Series(MonthlyCase):
         self.parley("backup", "verify", "backups", "--key", "key").want("damaged settings", 1, ".settings", "again")
         self.parley(*extract).want("damaged settings", 1, "--until")
 
-    def move_to_a_small_disk(self):
+    def move_to_a_small_disk(self, size="400M"):
         self.stop()
         os.rename("logd-1", "moving")
         os.mkdir("logd-1")
-        run("mount", "-t", "tmpfs", "-o", "size=400M", "none", "logd-1").ok()
+        run("mount", "-t", "tmpfs", "-o", f"size={size}", "none", "logd-1").ok()
         self.addCleanup(run, "umount", "--lazy", "logd-1")
         run("cp", "-a", "moving/.", "logd-1").ok()
         self.start()
@@ -227,6 +228,21 @@ class Series(MonthlyCase):
         self.assertIn("backup_failed", self.conditions())
         self.back_up()
         self.assertNotIn("backup_failed", self.conditions())
+
+    def test_objects_that_would_fill_the_disk_of_the_data_are_left_out(self):
+        store = StrictS3(self.addCleanup, locked=False)
+        Path("login").write_text("parley:a-secret-word\n")
+        settings = {"files": "s3", "s3": f"{store.url}/files", "s3_login": "login"}
+        os.environ.update({f"chatd_{name}".upper(): value for name, value in settings.items()})
+        self.move_to_a_small_disk("2G")
+        self.init_repository("logd-1/backups")
+        write_settings(Path("etc/chatd.ini"), **settings)
+        WithBuckets.upload(self, b"a file")
+        for _ in range(2):
+            self.parley("backup").want("the messages are saved", 0, "lack of space", "leaves out 1 upload")
+            self.parley("backup", "verify").want("so old backups still expire", 0, "leaves out 1 upload")
+        run("mount", "-o", "remount,size=16G", "logd-1").ok()
+        self.parley("backup").want("with more space", 0, "includes 1 S3 object")
 
     def test_data_gets_out_of_a_full_disk(self):
         content = random.Random(1).randbytes(20 << 20)  # More than the node keeps in memory while it sends.

@@ -149,13 +149,13 @@ def check_agent(first, second, third):
 
     step("every machine makes a new local folder its own repository")
     expect(first.run("mkdir /var/backups/old; parley backup /var/backups/old; "
-                     "parley-server setup --backup-dir /var/backups/old", 1), "backups still go to /var/backups/parley")
+                     "parley-server setup --backup-dir /var/backups/old", 1), "still uses /var/backups/parley")
     first.run("parley-server setup --backup-dir /var/backups/new")
     for machine in first, second, third:
         machine.wait_for_backups("/var/backups/new")
     first.run("parley-server setup --backup-dir /var/backups/parley")
     for machine in second, third:
-        until(lambda: "backup-dir = /var/backups/parley" in machine.run("cat /etc/parley/server.ini"))
+        until(lambda: '"/var/backups/parley"' in machine.run("cat /etc/parley/recovery.json"))
 
 
 def check_replacement(first, second, third):

@@ -71,7 +71,8 @@ class Preinst(unittest.TestCase):
         (job := self.root / "etc/cron.d/backups").parent.mkdir()
         job.write_text("0 * * * * root /usr/bin/parley backup /backup --monthly --every 3600\n")
         self.assertIn("cron.d/backups runs", self.install())
-        job.write_text("# parley backup /backup --monthly\n0 * * * * root parley backup /backup --key /key\n")
+        job.write_text("# parley backup /backup --monthly\n0 * * * * root parley backup /backup --key /key\n"
+                       "@reboot root parley backup continuous --every 2\n")
         self.assertEqual(self.install(), "")
         for folder, message in ("/var/secrets", "is /var/secrets"), ("/etc/parley/", "^$"):
             (self.root / "etc/parley/backup.env").write_text(f"PARLEY_BACKUP_SETTINGS={folder}\n")

@@ -215,9 +215,11 @@ class Server(unittest.TestCase):
         self.assertEqual({path.read_bytes() for path in server.ETC.glob("backup.key*")}, {b"a" * 64, bytes(range(256))})
 
     def test_an_upgraded_machine_shares_its_repository_and_follows_a_move(self):
-        server, stored, first = self.server, {"files": {"backup.env": "of version 0.5"}}, self.work / "first"
+        server, first = self.server, self.work / "first"
+        stored = {"files": {"backup.env": f"PARLEY_BACKUP_DIR={first}\n"}}
         cluster = mock.Mock(get=lambda _: stored, update=lambda _, edit: edit(stored))
         self.fake_units()
+        self.assertRaisesRegex(server.Failure, "no repository", server.follow_backups, cluster)
         self.start_backups(first)
         server.follow_backups(cluster)
         self.assertEqual(set(stored["files"]), {"backup.env", "recovery.json"})
@@ -368,7 +370,7 @@ class Server(unittest.TestCase):
             {"enable": units.update, "disable": units.difference_update}.get(verb, len)(set(words) - {"--now"})
 
         server.systemctl.side_effect = systemctl
-        server.attempt = lambda *words: real("true") if words[0] == "systemctl" else real(*words)
+        server.attempt = lambda *words, **how: real("true") if words[0] == "systemctl" else real(*words, **how)
         (server.ETC / "parley.ini").write_text(f"[parley]\nnodes = {at(1)}\n")
         self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=str(server.ETC / "parley.ini")))
         return units
@@ -381,7 +383,7 @@ class Server(unittest.TestCase):
         server, units, first, second = self.server, self.fake_units(), self.work / "first", self.work / "second"
         self.start_backups(first)
         helper("backup", second, "--key", server.BACKUP_KEY)  # A one-off backup makes `init` fail.
-        self.assertRaisesRegex(server.Failure, "still go to", self.start_backups, second)
+        self.assertRaisesRegex(server.Failure, "still uses", self.start_backups, second)
         self.assertEqual((units, server.repository_place()), ({server.BACKUP_UNIT}, str(first)))
         shutil.rmtree(second)
         self.start_backups(second)

@@ -368,6 +368,7 @@ def life_cycle():
     until(lambda: "\nhealthy" in machine.run("parley status", None))
     if has_old:
         assert_backup_units(machine)
+        until((machine.root / "etc/parley/recovery.json").exists)
         until(lambda: any(machine.root.glob("backup/*/continuous/*.segment")) or not machine.run("parley bot add New"))
     expect(machine.run("parley cluster upgrade; parley bot list"), "Survivor")
     check_readiness_and_reload(machine, "logd", 7001, "/etc/parley/logd.ini")

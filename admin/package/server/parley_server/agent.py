@@ -24,7 +24,7 @@ from .join import MACHINES_MAX, TOO_FEW_MACHINES
 from .members import (AGENT_UNIT, drop_removed_machines, forget_machine, is_confirmed, is_listed,
                       list_at_floating_address, record_address, stop_machine)
 from .network import is_own_address, probe_port
-from .paths import BACKUP_LOGIN, RECOVERY_FILE
+from .paths import BACKUP_LOGIN
 from .sharing import apply_settings, follow_backups, has_other_repository, install_options
 from .system import Failure, attempt, is_active, is_enabled, machine_lock, reload_if_pending, systemctl, wait_until
 from .tokens import expire_tokens
@@ -96,7 +96,8 @@ class Agent:
         edited = install_options(self.cluster, server)
         with self.step():
             follow_backups(self.cluster)
-            edited += [RECOVERY_FILE] * has_other_repository(server)
+        if len(status.nodes) > 1 and has_other_repository(server):
+            self.problems.append("it has another repository than the other machines; run `parley-server setup` there")
         for path in edited:
             if len(status.nodes) > 1 and path != BACKUP_LOGIN:  # Another program may renew temporary credentials.
                 self.problems.append(f"its {path} differs from the other machines'; run `parley-server setup` there "

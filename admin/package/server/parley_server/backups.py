@@ -2,6 +2,7 @@
 import argparse
 import json
 import re
+import shlex
 from pathlib import Path
 
 from .files import content, daemon_settings, old_name, read, save, saved, values, write
@@ -11,7 +12,7 @@ from .system import Failure, attempt, run, systemctl
 BACKUP_UNIT = "parley-backup-continuous"
 LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "overlay", "tmpfs", "jfs",
                       "ntfs3", "vfat", "exfat"}
-S3_OPTIONS = ["s3-endpoint", "s3-region", "s3-login", "outbound-proxy", "outbound-proxy-login"]
+S3_OPTIONS = ["s3-endpoint", "s3-region", "s3-login"]
 # A pattern for the names of settings that hold a path. data-key is left out, because it belongs on another disk.
 FILE_SETTINGS = r"(?:[^=#;\s]*-(?:account|ca|cert|file|login|secret|token)|tls-key|apns-key|key|turn)"
 
@@ -43,10 +44,20 @@ def is_shared(folder: str) -> bool:
 
 
 def bucket_options(options: argparse.Namespace, folder: str) -> list[str]:
-    """Return the S3 options of this machine's repository, with those given to setup. A local folder has none."""
+    """Return the S3 options that setup was given. `parley` adds the saved ones, unless they name another server."""
     given = zip(S3_OPTIONS, (options.s3_endpoint, options.s3_region, options.s3_login))
-    members = recovery_members(content(RECOVERY_FILE)) | {name: text for name, text in given if text}
-    return [f"--{name}={members[name]}" for name in S3_OPTIONS if name in members and is_bucket(folder)]
+    return [f"--{name}={text}" for name, text in given if text and is_bucket(folder)]
+
+
+def run_backup_command(*words: str) -> None:
+    """Run it with the AWS variables that the backup service gets."""
+    lines = read(BACKUP_ENVIRONMENT) if BACKUP_ENVIRONMENT.exists() else ""
+    names = re.findall(r"(?m)^[ \t]*(AWS_\w+|SSL_CERT_FILE)[ \t]*=", lines)
+    done = attempt("parley", "backup", *words, variables={name: values(BACKUP_ENVIRONMENT, name)[-1] for name in names})
+    if done.returncode != 0:
+        raise Failure(f"`{shlex.join(['parley', 'backup', *words])}` failed: "
+                      + done.stderr.strip().removeprefix("parley: "))
+    print(done.stderr, end="")
 
 
 def check_no_backups(options: argparse.Namespace) -> None:
@@ -95,11 +106,11 @@ def init_repository(folder: str, *words: str) -> None:
             raise Failure(f"{folder} should be a network mount, but is not mounted. Mount it, or run `parley-server "
                           "setup` with --backup-dir to use a local folder.")
         Path(folder).mkdir(mode=0o700, parents=True, exist_ok=True)
-    done = attempt("parley", "backup", "init", *words)
-    if done.returncode != 0:
-        kept = f"backups still go to {place}, because " if (place := repository_place()) not in ("", folder) else ""
-        raise Failure(f"{kept}`parley backup init` failed: {done.stderr.strip().removeprefix('parley: ')}")
-    print(done.stderr, end="")
+    try:
+        run_backup_command("init", *words)
+    except Failure as failure:
+        place = repository_place()
+        raise Failure(f"this machine still uses {place}, because {failure}") if place not in ("", folder) else failure
 
 
 def configure_backups(options: argparse.Namespace) -> None:
@@ -124,7 +135,7 @@ def start_backups(options: argparse.Namespace) -> None:
     run("systemctl", "stop", BACKUP_UNIT)
     try:
         configure_backups(options)
-        run("parley", "backup")
+        run_backup_command()
     finally:
         if repository_place():
             systemctl("enable", "--now", BACKUP_UNIT)

@@ -1,10 +1,11 @@
 """Keeps the options of `setup`, the HTTPS certificate and the stored settings the same on all machines."""
 import hashlib
 import json
+import re
 import sys
 from pathlib import Path
 
-from .backups import BACKUP_UNIT, init_repository, is_shared, recovery_members
+from .backups import BACKUP_UNIT, init_repository, is_shared, recovery_members, repository_place
 from .certificates import lifetime, public_key
 from .cluster import Cluster, Document
 from .files import content, old_name, own_number, save, saved, scratch_folder, write_content
@@ -38,10 +39,15 @@ def publish_options(cluster: Cluster) -> None:
 
 def follow_backups(cluster: Cluster, *, is_new: bool = False) -> None:
     """Back up to the repository that `setup` last chose on any machine. A new machine may reuse its local folder."""
-    shared = cluster.get("server")["files"].get(RECOVERY_FILE.name)
-    if not shared:  # The cluster was set up by version 0.5, and the backup service converts that version's settings.
-        if own := content(RECOVERY_FILE):
+    files = cluster.get("server")["files"]
+    if not (shared := files.get(RECOVERY_FILE.name)):
+        # The last `setup` was of version 0.5. The backup service converts that version's settings.
+        own = content(RECOVERY_FILE)
+        folder = recovery_members(own).get("folder")
+        if folder and re.search(rf"(?m)DIR[ =\"']+{re.escape(folder)}[/\"'\s]*$", files.get("backup.env", "")):
             cluster.update("server", lambda server: server["files"].setdefault(RECOVERY_FILE.name, own))
+        elif not repository_place():
+            raise Failure("it has no repository for backups; run `parley-server setup` on a machine that has one")
         return
     if RECOVERY_FILE.exists() and digest(shared) == saved(f"digest-of-{RECOVERY_FILE.name}"):
         return
