@@ -27,7 +27,7 @@ enum {
     FIRST_DEADLINE_MS = 2000,
     CLOCK_VALID_MS = 5000,
     CLOCK_ERROR_MS = 5000, /* A smaller difference between two readings may be only latency. */
-    JUMP_MS = 24 * 3600 * 1000,
+    JUMP_MS = 20 * 24 * 3600 * 1000, /* The nodes doubt only a jump of over three weeks. */
     GLITCH_MS = 30 * 1000, /* Timestamps have followed a jump by then, if they ever will. */
 };
 
