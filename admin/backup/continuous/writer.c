@@ -33,8 +33,14 @@ static int check_repository(struct continuous_writer *writer)
     struct repository repository;
     folder_enter(folder, NULL);
     int rv = scheduled_repository_open(folder, &repository);
-    if (rv == 0) rv = ownership_stop_if_lost(folder, &repository, writer->survey->cli->nodes_count);
-    if (rv == 0) rv = repository_check(folder, &repository);
+    if (rv == 0) {
+        rv = ownership_stop_if_lost(folder, &repository, writer->survey->cli->nodes_count);
+        if (rv != 0) return rv;
+        rv = repository_check(folder, &repository);
+    }
+    /* A restore would no longer return this cluster, so `status` must stop promising one. */
+    if (rv != 0 && repository_is_displaced(folder))
+        rv = conditions_report_failure(folder->link, REPORT_BACKUP_DAMAGED, folder->path, rv);
     writer->needs_init = rv == 0 && repository.id == 0;
     if (writer->needs_init) return cli_fail(EXIT_FAILED, REPOSITORY_MISSING, folder->path);
     const struct thinning_rules rules = repository_rules(&repository);

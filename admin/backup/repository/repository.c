@@ -59,16 +59,23 @@ static int decode(struct task *task, struct slice bytes, struct repository *out)
     return 0;
 }
 
+/* Read the file of `identity->generation`, and set `path` to its name. Returns 0 or an ERR_*. */
+static int read_identity(const struct backup_folder *folder, char path[BACKUP_PATH_BYTES],
+                         struct repository *identity)
+{
+    struct buf *bytes = task_buf(folder->link->task);
+    folder_file_path(path, path_in(folder, "/repository"), identity->generation, SUFFIX);
+    int err = backup_file_load(folder->env, path, &folder->named_key, FILE_BYTES_MAX, bytes);
+    return err != 0 ? err : decode(folder->link->task, buf_bytes(bytes), identity);
+}
+
 static int load_generation(const struct backup_folder *folder, uint64_t generation,
                            struct repository *out)
 {
     char path[BACKUP_PATH_BYTES];
-    struct buf *bytes = task_buf(folder->link->task);
     *out = (struct repository){.generation = generation, .keep = ""};
     if (generation == 0) return 0;
-    folder_file_path(path, path_in(folder, "/repository"), generation, SUFFIX);
-    int err = backup_file_load(folder->env, path, &folder->named_key, FILE_BYTES_MAX, bytes);
-    if (err == 0) err = decode(folder->link->task, buf_bytes(bytes), out);
+    int err = read_identity(folder, path, out);
     return err == 0 || folder_is_damage(folder, err) ? 0 : folder_fail(folder, path, err);
 }
 
@@ -298,6 +305,22 @@ int repository_recall(const struct backup_folder *folder, struct repository *rep
     repository->id = (uint64_t)health_number(record, "repository");
     repository->keep = task_copy(folder->link->task, json_member_slice(record, "keep")).data;
     return 0;
+}
+
+bool repository_is_displaced(const struct backup_folder *folder)
+{
+    char path[BACKUP_PATH_BYTES];
+    struct repository found = {0};
+    json_t *record;
+    if (find_record(folder, &record) != 0 || !is_of_this_cluster(folder->link->task, record) ||
+        health_number(record, "repository") == 0 || health_number(record, "time_ms") == 0 ||
+        json_object_get(record, BACKUP_REPLACED_BY) != NULL ||
+        find_newest(folder, &found.generation) != 0 || found.generation == 0)
+        return false;
+    int err = read_identity(folder, path, &found);
+    return err == 0 ? found.id != (uint64_t)health_number(record, "repository") ||
+                          found.cluster != client_cluster(folder->link->client)
+                    : folder_is_other_key(folder, path, err);
 }
 
 int repository_problem(const struct backup_folder *folder, const struct repository *repository,

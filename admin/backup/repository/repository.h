@@ -41,6 +41,9 @@ MUST_CHECK int repository_last_writer(const struct backup_folder *folder, uint64
  * cluster's record. The id stays 0 if the folder may only be unmounted, or another cluster has used
  * it. */
 MUST_CHECK int repository_recall(const struct backup_folder *folder, struct repository *repository);
+/* Whether the folder had this cluster's backups, but now has another id, owner or key. This prints
+ * nothing, unless the cluster does not respond. */
+bool repository_is_displaced(const struct backup_folder *folder);
 /* Write the next generation. In a bucket, only one of two simultaneous writers succeeds. */
 MUST_CHECK int repository_save(const struct backup_folder *folder, struct repository *repository);
 

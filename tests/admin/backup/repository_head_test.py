@@ -38,6 +38,24 @@ class Folder(Machine, MonthlyCase):
         self.store("still backed up")
         self.assertLessEqual(len(os.listdir("backups/head")), 2)
 
+    def lose_folder_to_another_cluster(self, reason, *options):
+        self.cluster.start(2)
+        self.cluster.init(at(2), "--partitions", 1)
+        with paused(self.writer.pid):
+            shutil.rmtree("backups")
+            cli("backup", "init", "backups", *options, env=on_machine_of(2)).ok()
+        status = watch("status").says("a restore may lose everything")
+        status.want("it is an error", 10, reason)
+        self.parley("backup", "init", "elsewhere").ok()
+        self.store("backed up again")
+        watch("status").ok()
+
+    def test_status_promises_nothing_once_another_cluster_has_the_folder(self):
+        self.lose_folder_to_another_cluster("belongs to another cluster")
+
+    def test_status_promises_nothing_once_a_cluster_with_another_key_has_the_folder(self):
+        self.lose_folder_to_another_cluster("does not match", "--key", self.cluster.secret)
+
     def test_a_majority_that_responds_is_not_replaced_although_its_backup_has_stopped(self):
         self.writer.kill()
         self.cluster.start(2)
