@@ -44,8 +44,7 @@ class Promise:
     def await_everything(self, folder):
         """The backup must catch up by itself once the operator's mistakes are over."""
         until(lambda: self.read(1).get(folder) == self.ledger.facts,
-              lambda: f"the backup in {folder} is stuck: {self.machines.parley('status')}", seconds=60,
-              longest_pause=1)
+              lambda: f"the backup in {folder} is stuck: {self.machines.parley('status')}", longest_pause=1)
 
     @contextlib.contextmanager
     def drill(self, recovery_file):
