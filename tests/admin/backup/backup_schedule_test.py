@@ -110,13 +110,13 @@ class Folder(Machine, MonthlyCase):
         shutil.copytree("etc", "new")
         write_settings(Path("new/parley.ini"), nodes=at(2))
         new = {**os.environ, "PARLEY_CONFIG": os.path.abspath("new/parley.ini"), "PARLEY_NODES": at(2)}
-        with paused(writer.pid):
+        with paused(writer.pid, self.cluster.nodes[1].pid):
             cli("backup", "init", "--yes", env=new).ok()
         self.alice.send(CHAT, "third")
         until(lambda: writer.out.count("belongs to another cluster") > 1)
         before = segments()
         self.alice.send(CHAT, "too late")
-        watch("status").says("job backup-continuous failed")
+        watch("status").want("no promise", 10, "job backup-continuous failed", "a restore may lose everything")
         self.assertEqual(segments(), before)
 
     def test_each_machine_repairs_its_own_folder_which_counts_until_it_is_replaced(self):
