@@ -14,6 +14,7 @@ add_library(parley_raft STATIC
   program/options.c
   program/report.c
   program/resources.c
+  program/set_aside.c
   program/settings.c
   program/shared_settings.c
   program/small_file.c

@@ -20,6 +20,7 @@
 #include "raft/program/data_key_file.h"
 #include "raft/program/device.h"
 #include "raft/program/report.h"
+#include "raft/program/set_aside.h"
 #include "raft/program/start.h"
 #include "raft/program/version.h"
 #include "raft/tls/tls.h"
@@ -144,6 +145,7 @@ static int daemon_start_node(struct daemon *daemon)
         .cold_bucket = daemon->bucket,
         .encrypted = device_encrypted("/sys/dev/block", daemon->config.dir),
         .disk_id = daemon->disk_id,
+        .set_aside = set_aside_list,
         .trust_clock = daemon->config.trust_clock,
         .ntp_confirms = start_ntp_confirms,
         .upgrade_data = daemon->config.upgrade_data,

@@ -16,7 +16,7 @@
 /* node_checks.c: can the nodes store messages? */
 node_check check_node_down, check_node_duplicate, check_possible_loss, check_disk_full,
     check_damage, check_disk_slow, check_node_connection, check_subscriptions, check_node_key,
-    check_compaction, check_replica_stopped, check_disk_low;
+    check_compaction, check_replica_stopped, check_disk_low, check_data_leftover;
 cluster_check check_restore, check_partitions, check_replication;
 
 /* service_checks.c: are the front-ends and jobs running, and is all outside data looked after? */

@@ -1,6 +1,8 @@
 /* chatd/health/node_checks.c -- the checks of nodes and partitions; see checks.h. */
 #include "chatd/health/checks.h"
 #include "chatd/health/partitions.h"
+#include "chatd/proto/json.h"
+#include "log/base/bytes.h"
 
 enum {
     /* A sync that takes longer than this means a hung disk. Syncs of up to 2 s are tolerated. */
@@ -167,6 +169,17 @@ void check_possible_loss(const struct health_facts *facts, const struct health_n
                    "in its data directory (%" PRId64
                    " %s) with `parley log dump`, then delete the file",
                    count, count == 1 ? "entry" : "entries");
+}
+
+void check_data_leftover(const struct health_facts *facts, const struct health_node *node,
+                         struct buf *text)
+{
+    const json_t *paths = json_object_get(node->status, "set_aside");
+    (void)facts;
+    for (size_t i = 0; i < json_array_size(paths); i++) {
+        buf_str(text, i == 0 ? "has old data that deletions do not reach, in " : ", ");
+        buf_append(text, json_slice(json_array_get(paths, i)));
+    }
 }
 
 void check_disk_low(const struct health_facts *facts, const struct health_node *node,

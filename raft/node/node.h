@@ -75,6 +75,8 @@ struct node_config {
     bool upgrade_data;             /* Accept a directory of a release before the previous one. */
     const struct data_keys *data_keys;     /* Copied; may be NULL. Encrypts the node's files. */
     bool (*ntp_confirms)(int64_t wall_ms); /* Whether NTP vouches for this time. May be NULL. */
+    /* set_aside_list, for operators. May be NULL. */
+    struct json_t *(*set_aside)(const char *dir);
     /* Borrowed; why the last reload rejected the key file. NULL or empty if it did not. */
     const char *data_key_error;
     const char *version; /* Of the program. NULL in simulations, which must not depend on it. */

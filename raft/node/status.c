@@ -420,6 +420,8 @@ void status_json(const struct node_view *view, struct buf *out)
     set(object, "disk_free_bytes", err == 0 ? number(disk_free_bytes) : json_null());
     set(object, "disk_scarce", json_boolean(view->scarce));
     set(object, "disk_id", text_or_null(view->config->disk_id));
+    if (view->config->set_aside != NULL)
+        set(object, "set_aside", view->config->set_aside(view->config->dir));
     const struct cold_bucket *bucket = view->config->cold_bucket;
     set(object, "cold_bucket", text_or_null(bucket == NULL ? NULL : bucket->url));
     const char *encrypted = view->config->encrypted;

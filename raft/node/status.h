@@ -12,6 +12,7 @@
  *    "cert_until_ms": 1 (the same as a time),
  *    "encrypted": "yes" | "no" | "unknown" (the device of its folder, when logd started),
  *    "disk_scarce": false (files are refused), "disk_id": see device_id,
+ *    "set_aside": [PATH] (old data on this machine; see set_aside_list),
  *    "cold_bucket": URL or null,
  *    "memory": {"limit_bytes": 1, "used_bytes": 1},
  *    "map": the cluster map that this node goes by, as raft/wire/identity.h has it,
