@@ -75,8 +75,8 @@ static int send_request(struct s3_session *session, struct s3_request *request)
     (void)s3_receive(request, false, slice_str(probe.body));
     /* A delete marker shows that the bucket kept the old version. The exception is a marker with
      * version id "null", which means that versioning is suspended. */
-    trial->versioned = strcmp(probe_header(&probe, "x-amz-delete-marker"), "true") == 0 &&
-                       strcmp(probe_header(&probe, "x-amz-version-id"), "null") != 0;
+    trial->versioned |= strcmp(probe_header(&probe, "x-amz-delete-marker"), "true") == 0 &&
+                        strcmp(probe_header(&probe, "x-amz-version-id"), "null") != 0;
     return 0;
 }
 
@@ -153,10 +153,11 @@ static void check_old_versions(struct trial *trial)
     else
         REPORT(
             trial->doctor, NULL, "versioning",
-            "The bucket keeps old versions, so files that users delete are only hidden.",
-            "Turn versioning off, or add a lifecycle rule that deletes old versions: "
-            "NoncurrentVersionExpiration, or daysFromHidingToDeleting on Backblaze B2. To let "
-            "this command check the rule, allow GetLifecycleConfiguration for the key in s3-login.",
+            "The bucket keeps old versions and refuses to delete them, so files that users delete "
+            "are only hidden.",
+            "Allow ListBucketVersions and DeleteObjectVersion for the key in s3-login. Or add a "
+            "NoncurrentVersionExpiration lifecycle rule, and allow GetLifecycleConfiguration so "
+            "that this command can check it.",
             .warning = true);
 }
 
@@ -167,12 +168,13 @@ static void read_and_delete(struct trial *trial)
     if (step(trial, "GetObject", s3_get(session, trial->object, 0, sizeof(CONTENT), content)) &&
         !slice_is(buf_bytes(content), CONTENT))
         (void)step(trial, "GetObject returned different content", ERR_IO);
-    if (!step(trial, "DeleteObject", s3_delete(session, trial->object))) {
+    bool purged = false;
+    if (!step(trial, "DeleteObject", s3_purge(session, trial->object, &purged))) {
         report_note(trial->doctor, "Delete the object %s from the bucket.",
                     (const char *)trial->object.data);
         return;
     }
-    if (trial->versioned) check_old_versions(trial);
+    if (trial->versioned && !purged) check_old_versions(trial);
     /* Test ListBucket by reading the deleted object. Without that permission, Amazon reports a
      * missing object as AccessDenied. */
     if (s3_get(session, trial->object, 0, 1, content) != ERR_NOT_FOUND)

@@ -103,7 +103,7 @@ static int delete_object(struct task *task, struct s3_session *session,
 {
     bool unfinished = *(const uint8_t *)item->value.data == FILE_IN_PARTS;
     int err = unfinished ? s3_multipart_abort(session, item->key, s3_stage_detail(item->value)) : 0;
-    if (err == 0) err = s3_delete(session, item->key);
+    if (err == 0) err = s3_purge(session, item->key, &(bool){0});
     if (err != 0) return err;
     struct db_txn *txn = db_txn(task, slice_str(FILE_TRASH_STREAM));
     db_drop(txn, item->key);

@@ -133,7 +133,7 @@ static void probe_bucket(struct task *task, void *arg)
     struct s3_session *session = s3_session(task, &job->worker->jobs.s3);
     const struct slice key = slice_str("parley-health-check");
     if (session->bucket->origin == NULL ||
-        (s3_put(session, key, key, false) == 0 && s3_delete(session, key) == 0))
+        (s3_put(session, key, key, false) == 0 && s3_purge(session, key, &(bool){0}) == 0))
         job->self.bucket_fails = false;
     job->probes_bucket = false;
 }

@@ -11,6 +11,7 @@
 enum {
     /* Limit on consecutive empty pages. A page is empty if it covers only deleted objects. */
     EMPTY_PAGES_MAX = 100000,
+    VERSION_PAGES_MAX = 10, /* Per call of s3_purge. A page has up to 1,000 versions. */
     PART_BYTES_MIN = 8 * 1024 * 1024,
     /* S3 allows 10,000 parts. The margin lets an upload exceed its expected size. */
     PARTS_EXPECTED_MAX = 9000,
@@ -58,6 +59,7 @@ struct listing {
     struct buf prefix, after, key;
     enum s3_scope scope;
     bool by_marker; /* The store ignores ListObjectsV2 and responds in the V1 format. */
+    bool versions;  /* Request the first page of ListObjectVersions instead. */
 };
 
 /* Request one page. The first request omits the token, because Amazon rejects an empty one. */
@@ -68,6 +70,11 @@ static int page_get(struct s3_session *session, struct listing *list, struct sli
     struct slice after = buf_bytes(&list->after);
     buf_keep(&list->prefix, slice_str(session->bucket->path + list->root_len));
     buf_append(&list->prefix, prefix);
+    if (list->versions) {
+        field[0] = (struct link_field){"prefix", buf_bytes(&list->prefix)};
+        field[1] = (struct link_field){"versions", slice_str("")};
+        return s3_send(session, link, &list->page);
+    }
     if (!list->by_marker && after.len > 0)
         *field++ = (struct link_field){"continuation-token", after};
     if (list->scope != S3_ALL_OBJECTS) *field++ = (struct link_field){"delimiter", slice_str("/")};
@@ -141,6 +148,68 @@ int s3_list_keys(struct s3_session *session, struct slice prefix, enum s3_scope 
     buf_free(&list.after);
     buf_free(&list.key);
     return err == ERR_NOT_FOUND ? s3_reject(session, S3_UNEXPECTED) : err;
+}
+
+/* ---- versions ---- */
+
+/* Delete the page's elements called `name` that belong to the object, and add them to *count. */
+static int versions_delete(struct s3_session *session, struct listing *list, struct slice key,
+                           const char *name, unsigned *count)
+{
+    int err = 0;
+    for (struct slice rest = buf_bytes(&list->page.response), entry;
+         err == 0 && xml_next(&rest, name, &entry);) {
+        xml_text(entry, "Key", &list->key);
+        if (!slice_equal(buf_bytes(&list->key), buf_bytes(&list->prefix))) continue;
+        xml_text(entry, "VersionId", &list->key);
+        struct bucket_link link = {"DELETE", key, .fields = {{"versionId", buf_bytes(&list->key)}}};
+        err = s3_call(session, link, (struct slice){0});
+        if (err == ERR_NOT_FOUND || strcmp(session->code, "NoSuchVersion") == 0) err = 0;
+        ++*count;
+    }
+    return err;
+}
+
+/* Delete markers go last, because the object would reappear without them. */
+static int versions_purge(struct s3_session *session, struct listing *list, struct slice key)
+{
+    for (unsigned i = 0; i < VERSION_PAGES_MAX; i++) {
+        unsigned count = 0;
+        int err = page_get_first(session, list, key);
+        if (err != 0) return err;
+        struct slice page = buf_bytes(&list->page.response);
+        if (!xml_is_complete(page)) return s3_reject(session, S3_UNEXPECTED);
+        /* A store without this request may respond with a list of objects. */
+        if (xml_next(&(struct slice){page.data, page.len}, "ListBucketResult", &(struct slice){0}))
+            return ERR_NOT_FOUND;
+        bool truncated = slice_is_nocase(xml_raw(page, "IsTruncated"), "true");
+        err = versions_delete(session, list, key, "Version", &count);
+        if (err == 0 && (!truncated || count == 0))
+            err = versions_delete(session, list, key, "DeleteMarker", &count);
+        if (err != 0 || !truncated || count == 0) return err;
+    }
+    return s3_reject(session, "the object has more versions to delete");
+}
+
+int s3_purge(struct s3_session *session, struct slice key, bool *complete)
+{
+    int err = s3_delete(session, key);
+    if (err != 0) return err;
+    struct listing list = {.versions = true};
+    /* Many stores and logins lack these requests, which is no failure of the bucket. */
+    auto failed = session->failed;
+    session->failed = NULL;
+    err = versions_purge(session, &list, key);
+    session->failed = failed;
+    buf_free(&list.page.response);
+    buf_free(&list.prefix);
+    buf_free(&list.key);
+    *complete = err == 0;
+    int status = session->status;
+    bool refused = status == 501 || (status / 100 == 4 && status != 408 && status != 429);
+    if (err == ERR_NOT_FOUND || (err == ERR_IO && refused)) return 0;
+    if (err == ERR_IO && failed != NULL) failed(session);
+    return err;
 }
 
 /* ---- multipart uploads ---- */

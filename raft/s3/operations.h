@@ -17,6 +17,9 @@ MUST_CHECK int s3_put(struct s3_session *session, struct slice key, struct slice
                       bool create_only);
 /* Delete an object. A missing object is not an error. */
 MUST_CHECK int s3_delete(struct s3_session *session, struct slice key);
+/* Delete an object, and then all its versions if the bucket has versioning. It is not an error if
+ * the store refuses to list or delete versions, but then *complete is set to false. */
+MUST_CHECK int s3_purge(struct s3_session *session, struct slice key, bool *complete);
 
 typedef void s3_list_cb(void *arg, const char *key, uint64_t bytes);
 enum s3_scope {
