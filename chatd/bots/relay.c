@@ -60,8 +60,9 @@ struct relay {
     char *url;                /* NULL until the webhook's HOOKS_TARGET attribute has been read. */
     struct client_tail *tail; /* The subscription to the group. */
     seq_t head;
-    bool busy; /* A request or a task is under way. */
-    bool gone; /* The webhook was deleted; free the relay once idle. */
+    bool busy;   /* A request or a task is under way. */
+    bool gone;   /* The webhook was deleted; free the relay once idle. */
+    bool listed; /* The watch has delivered the webhook since it last started. */
     struct lease lease;
     struct client_txn lease_txn;
     enum assignment_role role;
@@ -94,7 +95,7 @@ struct relays {
     struct db_watch watch;
     struct assignment_watch assignment_watch;
     struct relay *by_id;
-    bool loaded; /* `watch` has delivered all the existing webhooks. */
+    bool loaded; /* `watch` has delivered all the existing webhooks since it last started. */
     bool stopped;
 };
 
@@ -633,6 +634,13 @@ static struct relay *find_or_add(struct relays *relays, struct slice id, bool dr
     return relay;
 }
 
+static void mark_gone(struct relay *relay)
+{
+    relay->gone = true;
+    close_tail(relay);
+    relay_step(relay);
+}
+
 static void hooks_item(void *watch, const struct item_view *item)
 {
     struct slice id;
@@ -640,12 +648,11 @@ static void hooks_item(void *watch, const struct item_view *item)
     if ((!target && !key_strip(item->key, HOOKS_PROGRESS, &id)) || !id_valid(id)) return;
     struct relay *relay = find_or_add(CONTAINER_OF(watch, struct relays, watch), id, item->dropped);
     if (relay == NULL || relay->gone) return;
+    relay->listed |= target;
     if (!target) {
         lease_changed(relay, item);
     } else if (item->dropped) {
-        relay->gone = true;
-        close_tail(relay);
-        relay_step(relay);
+        mark_gone(relay);
     } else if (relay->url == NULL) {
         buf_keep(&relay->stored_target, item->value);
         if (relay_decode(buf_bytes(&relay->stored_target), &relay->to) != 0) return;
@@ -669,20 +676,33 @@ static void assignment_changed(struct assignment_watch *watch)
 }
 
 /* Start the relays on the first `head` callback, which means that the watch has delivered all the
- * existing webhooks. */
+ * existing webhooks. A watch that restarts after a purge does not learn of the removed ones. */
 static void hooks_head(void *watch, const struct stream_head *head)
 {
     struct relays *relays = CONTAINER_OF(watch, struct relays, watch);
+    struct relay *relay, *next;
     (void)head;
     if (relays->loaded) return;
     relays->loaded = true;
-    step_all(relays);
+    HASH_ITER(hh, relays->by_id, relay, next)
+    {
+        (relay->listed || relay->url == NULL ? relay_step : mark_gone)(relay);
+    }
+}
+
+static void hooks_ended(void *watch, int err)
+{
+    struct relays *relays = CONTAINER_OF(watch, struct relays, watch);
+    relays->loaded = false;
+    for (struct relay *relay = relays->by_id; relay != NULL; relay = relay->hh.next)
+        relay->listed = false;
+    db_watch_retry(watch, err);
 }
 
 static void *relays_begin(struct worker *worker)
 {
     static const struct tail_handlers HOOKS = {
-        .item = hooks_item, .head = hooks_head, .ended = db_watch_retry};
+        .item = hooks_item, .head = hooks_head, .ended = hooks_ended};
     struct relays *relays = mem_alloc(sizeof(*relays));
     *relays = (struct relays){.worker = worker,
                               .self = assignment_self(worker->jobs.assignment),

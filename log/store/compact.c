@@ -299,8 +299,9 @@ static struct compaction *compaction_prepare(struct store *store, const struct c
         compaction->time_ms = run_time_ms(store->view->runs[i], compaction->time_ms);
     const struct view *view = compaction->view;
     merge_init(&compaction->merge, view->runs_count);
-    /* Earlier erasures were dealt with. */
-    if (without) compaction->merge.since = store->erasing.known.index;
+    /* Earlier erasures were dealt with, but not the earlier changes of attributes. */
+    if (without && store->erasing.sweep_week == 0)
+        compaction->merge.since = store->erasing.known.index;
     for (unsigned i = 0; i < (without ? compaction->above : view->runs_count); i++)
         merge_add_run(&compaction->merge, view->runs[i], false);
     compaction->filter = (struct dead_filter){.run = view->runs[compaction->above],
@@ -317,19 +318,18 @@ static struct compaction *compaction_create(struct store *store, const struct ch
     return compaction;
 }
 
-static struct compaction *search_create(struct store *store)
+static struct compaction *search_create(struct store *store, uint64_t room_bytes)
 {
     struct compaction *compaction = mem_zero(sizeof(*compaction));
     compaction->store = store;
     compaction->stage = STAGE_SEARCH;
     compaction->view = store->view;
     view_ref(compaction->view);
-    compaction->search = erased_search_open(store->view, store->erasing.known.index,
-                                            store->folder.manifest.facts.time_ms);
     const struct run *newest = store->view->runs[0];
     erased_searches(store, (struct erased_mark){.index = run_facts(newest)->to,
                                                 .time_ms = run_time_ms(
                                                     newest, store->folder.manifest.facts.time_ms)});
+    compaction->search = erased_search_open(store, room_bytes);
     return compaction;
 }
 
@@ -612,7 +612,7 @@ static int begin_erased(struct store *store, uint64_t room_bytes)
         if (store->merging.holders_count == 0) erased_gone(store);
     }
     if (!erased_due(store)) return ERR_NOT_FOUND;
-    store->merging.compaction = search_create(store);
+    store->merging.compaction = search_create(store, room_bytes);
     return 0;
 }
 

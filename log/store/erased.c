@@ -8,6 +8,10 @@
  * retention took from a stream is found in the same way, by its head; and so are the attributes
  * that it forgot.
  *
+ * Sweeps: the old value of an attribute leaves the disk when its run is merged with the run of the
+ * new value, which may never happen. So the first search of each week also finds the runs with
+ * overwritten attributes. Doing that daily would rewrite most runs of a busy store every day.
+ *
  * Cold history: the head also leads to the local rows of cold records, and to the rows of pieces
  * that were trimmed or recalled. The key of a piece that was rewritten counts as an erased payload.
  *
@@ -29,6 +33,11 @@ enum {
     ERASED_MS_MAX = 12 * 3600 * 1000, /* Half of what is promised; the log keeps them as well. */
     URGENT_MS = 18 * 3600 * 1000,     /* From this age on, erasure no longer yields to merges. */
     AHEAD_MS_MAX = 3600 * 1000,       /* Clocks may differ so much without anything being wrong. */
+    WEEK_MS = 7 * 24 * 3600 * 1000,
+    SWEEP_STAGGER_MS = 5 * 3600 * 1000, /* Each partition's week begins this much earlier. */
+    /* No sweep is needed while the oldest run ends less than this long ago, because it has no value
+     * that was overwritten before its end. */
+    SWEEP_AGE_MS = 5 * 24 * 3600 * 1000,
 };
 
 struct erased_search {
@@ -37,6 +46,9 @@ struct erased_search {
     int64_t *times_ms;  /* For each run: no record in it was written later. */
     bool *holds;        /* Whether a run of the view has such a payload. */
     bool rekeyed;       /* The current stream may have had a piece under several keys. */
+    bool sweeps;        /* It also looks for overwritten attributes, so `merge` has all rows. */
+    index_t since;      /* Earlier erasures were dealt with. */
+    uint64_t room_bytes;
 };
 
 /* The time of a run's last entry when that of the next newer run is `newer_ms`. */
@@ -80,9 +92,28 @@ uint64_t erased_age_ms(const struct store *store)
                                    : ERASED_MS_MAX;
 }
 
+static int64_t week_of(const struct store *store, int64_t time_ms)
+{
+    return time_ms / WEEK_MS + 1 +
+           (time_ms % WEEK_MS + (int64_t)store->folder.manifest.part * SWEEP_STAGGER_MS) / WEEK_MS;
+}
+
+/* If the manifest's mark is from this week, the week's first search has been done. */
+static bool sweep_due(const struct store *store)
+{
+    const struct view *view = store->view;
+    if (view->runs_count < 2) return false;
+    int64_t now_ms = env_wall_ms(store->env), week = week_of(store, now_ms);
+    int64_t oldest_ms =
+        run_time_ms(view->runs[view->runs_count - 1], store->folder.manifest.facts.time_ms);
+    return (oldest_ms <= now_ms - SWEEP_AGE_MS || oldest_ms >= now_ms + SWEEP_AGE_MS) &&
+           week != store->erasing.swept_week &&
+           week != week_of(store, store->erasing.known.time_ms);
+}
+
 bool erased_due(const struct store *store)
 {
-    return erased_age_ms(store) >= ERASED_MS_MAX && !MUTANT(erased_stays);
+    return (erased_age_ms(store) >= ERASED_MS_MAX || sweep_due(store)) && !MUTANT(erased_stays);
 }
 
 bool erased_urgent(const struct store *store)
@@ -112,6 +143,7 @@ void erased_upgrade(struct store *store)
 
 void erased_searches(struct store *store, struct erased_mark up_to)
 {
+    store->erasing.sweep_week = sweep_due(store) ? week_of(store, env_wall_ms(store->env)) : 0;
     store->erasing.searched_up_to = up_to;
     store->erasing.searched_up_to.exact = store->erasing.known.exact;
 }
@@ -119,6 +151,8 @@ void erased_searches(struct store *store, struct erased_mark up_to)
 void erased_gone(struct store *store)
 {
     store->erasing.known = store->erasing.searched_up_to;
+    if (store->erasing.sweep_week != 0) store->erasing.swept_week = store->erasing.sweep_week;
+    store->erasing.sweep_week = 0;
     store->erasing.searched = true;
     store->erasing.searched_ms = env_now_ms(store->env);
 }
@@ -149,17 +183,22 @@ static int64_t written_until_ms(const struct view *view, const int64_t *times_ms
     return INT64_MAX;
 }
 
-struct erased_search *erased_search_open(struct view *view, index_t since, int64_t time_ms)
+struct erased_search *erased_search_open(const struct store *store, uint64_t room_bytes)
 {
     struct erased_search *search = mem_zero(sizeof(*search));
-    search->view = view;
+    struct view *view = search->view = store->view;
+    int64_t time_ms = store->folder.manifest.facts.time_ms;
+    search->sweeps = store->erasing.sweep_week != 0;
+    search->since = store->erasing.known.index;
+    search->room_bytes = room_bytes;
     search->times_ms = mem_alloc((view->runs_count + 1) * sizeof(search->times_ms[0]));
     search->holds = mem_zero(view->runs_count + 1);
     merge_init(&search->merge, view->runs_count);
-    search->merge.since = since;
+    search->merge.since = search->sweeps ? 0 : search->since;
     for (unsigned i = 0; i < view->runs_count; i++) {
         time_ms = search->times_ms[i] = run_time_ms(view->runs[i], time_ms);
-        if (i + 1 < view->runs_count && run_newest(view->runs[i]) > since)
+        bool erases = i + 1 < view->runs_count && run_newest(view->runs[i]) > search->since;
+        if (erases || (search->sweeps && run_holds(view->runs[i]) != RUN_BULK))
             merge_add_run(&search->merge, view->runs[i], false);
     }
     for (unsigned i = view->runs_count; i-- > 0;) /* Oldest first: each reads only newer ones. */
@@ -330,6 +369,31 @@ static int lost_find(struct erased_search *search, struct slice key, const struc
     return 0;
 }
 
+/* If `row` is an attribute, mark every run that has an earlier value of it. A run that is too large
+ * to rewrite is left for a later sweep, because it would hold up all erasures. */
+static int overwritten_find(struct erased_search *search, const struct row *row, size_t *bytes)
+{
+    struct slice stream, rest;
+    enum row_class class;
+    if (!row_key_split(row->key, &stream, &class, &rest) || class != ROW_ATTRIBUTE) return 0;
+    for (unsigned i = 1; i < search->view->runs_count; i++) {
+        struct run *run = search->view->runs[i];
+        struct run_iter iter;
+        if (search->holds[i] || run_file_bytes(run) > search->room_bytes) continue;
+        int answer = run_may_have(run, run_stream_of(stream), true);
+        if (answer < 0) return answer;
+        if (answer != RUN_MAYBE) continue;
+        *bytes += RUN_ROWS_BYTES;
+        run_iter_open(&iter, run, row->key, false);
+        search->holds[i] =
+            iter.valid && slice_equal(iter.row.key, row->key) && iter.row.index < row->index;
+        int err = iter.err;
+        run_iter_close(&iter);
+        if (err != 0) return err;
+    }
+    return 0;
+}
+
 int erased_search_step(struct erased_search *search, size_t bytes_max, bool *over)
 {
     struct merge *merge = &search->merge;
@@ -340,6 +404,8 @@ int erased_search_step(struct erased_search *search, size_t bytes_max, bool *ove
     for (; err == 0 && merge->valid && bytes < bytes_max; merge_next(merge)) {
         int64_t written_ms = row_erased_ms(&merge->row);
         bytes += merge->row.key.len + merge->row.value.len;
+        if (search->sweeps && !merge->unique) err = overwritten_find(search, &merge->row, &bytes);
+        if (err != 0 || merge->row.index <= search->since) continue;
         if (search->rekeyed && row_key_piece_last(merge->row.key) != 0)
             err = keys_find(search, &merge->row, &bytes);
         if (written_ms == INT64_MAX) continue;

@@ -18,9 +18,9 @@ struct merge {
     index_t since;                     /* Of runs that are added from now on, only later rows. */
     struct row row;                    /* Borrowed until the next call. */
     unsigned source;                   /* Where it is from: the first one that was added is 0. */
+    bool unique;                       /* No other source has the key of `row`. */
     struct merge_source *sources;      /* Private, as the rest. */
     const struct merge_source *second; /* The other source with the smallest key, or NULL. */
-    bool unique;                       /* No other source has the key of `row`. */
     unsigned count, room;
 };
 

@@ -106,6 +106,9 @@ struct erasing {
     struct erased_mark searched_up_to; /* Holds once all holders are written again. */
     uint64_t searched_ms;              /* When that was done last, */
     bool searched;                     /* if it was since the start. */
+    /* The week of the search under way, if it also looks for overwritten attributes, and the week
+     * of the last such search that was finished since the start. 0: none. */
+    int64_t sweep_week, swept_week;
 };
 
 /* Each part is written by the file that is named with it, and what stands here by store.c. */
@@ -239,9 +242,10 @@ bool erased_is_new(const struct store *store, const struct run *run);
 void erased_returns(struct store *store, const struct store_facts *facts);
 /* The time of a run's last entry when that of the next newer run is `newer_ms`. */
 int64_t run_time_ms(const struct run *run, int64_t newer_ms);
-/* Search the runs of view, borrowed, for payloads of records that were erased after entry `since`.
- * time_ms: of the newest run's last entry. */
-struct erased_search *erased_search_open(struct view *view, index_t since, int64_t time_ms);
+/* Search the runs of the store's view, which is borrowed, for the payloads of newly erased records.
+ * A sweep also finds overwritten attributes, in the runs of up to room_bytes. Call erased_searches
+ * first. */
+struct erased_search *erased_search_open(const struct store *store, uint64_t room_bytes);
 void erased_search_close(struct erased_search *search);
 /* Worker. Some bytes_max further; *over: that was all. ERR_CORRUPT, ERR_IO. */
 MUST_CHECK int erased_search_step(struct erased_search *search, size_t bytes_max, bool *over);

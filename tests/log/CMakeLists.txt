@@ -128,6 +128,9 @@ parley_test(erasure_test unit parley_sim
   cold_rig.c
   erasure_test.c
   store_rig.c)
+parley_test(sweep_test unit parley_sim
+  store_rig.c
+  sweep_test.c)
 parley_test(cold_test unit parley_sim
   cold_rig.c
   cold_test.c

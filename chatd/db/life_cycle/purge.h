@@ -1,8 +1,8 @@
 /* chatd/db/life_cycle/purge.h -- purges the history of attributes from disk: their earlier values,
  * and the keys of dropped ones.
  *
- * The store removes an erased record within a day. But it keeps an old value until two runs happen
- * to be merged, and a dropped key forever, unless the stream forgets them (see struct txn).
+ * The store removes an erased record within a day. But it keeps an old value for up to two weeks,
+ * and a dropped key forever, unless the stream forgets them (see struct txn).
  *
  * Thread: the task's. Errors: those of chatd/db/db.h. The current values never change, even on
  * error. Format: log/FORMAT.md, "Purging attributes". Tests: markers_test, traces_test. */

@@ -231,13 +231,13 @@ const struct stream_kind STREAM_KINDS[] = {
         {KEYS(USERGROUP_KEY, USERGROUP_MEMBERS), OWNER_ORGANIZATION, DELETED_BY("usergroup.delete"),
          IN("user_groups", USER_GROUPS), DO(ERASURE_USER_GROUPS), NOT_EVIDENCE, AS_BACKED_UP},
         {KEYS(USERGROUPS_FENCE), BOOKKEEPING(PERMANENT)})},
-    {CUSTOM_EMOJI_STREAM, .rows = ROWS(
+    {CUSTOM_EMOJI_STREAM, .purge = PURGE_DROPS, .rows = ROWS(
         INTENT_RECORDS,
         {KEYS(CUSTOM_EMOJI_NAME, CUSTOM_EMOJI_PART),
          ORGANIZATION(DELETED_BY("emoji.remove"), ON_RESTORE("a removed emoji stays removed"))},
         {KEYS(CUSTOM_EMOJI_UPLOAD), ORGANIZATION(DELETED_BY("emoji.add"), AS_BACKED_UP)},
         {KEYS(CUSTOM_EMOJI_IMPORTED, CUSTOM_EMOJI_FENCE), BOOKKEEPING(PERMANENT)})},
-    {HOOKS_STREAM, .rows = ROWS(
+    {HOOKS_STREAM, .purge = PURGE_DROPS, .rows = ROWS(
         {KEYS(HOOKS_TARGET), ORGANIZATION(DELETED_BY("bot.remove"), DO(ACCESS_GRANT))},
         {KEYS(HOOKS_COMMAND, HOOKS_ACTIONS), ORGANIZATION(DELETED_BY("bot.remove"), DO(ACCESS_SECRET))},
         {KEYS(HOOKS_APP), ORGANIZATION(DELETED_BY("bot.remove"), AS_BACKED_UP)},
@@ -386,11 +386,12 @@ const struct stream_kind STREAM_KINDS[] = {
         INTENT_RECORDS,
         {KEYS(PHOTO_PATH, PHOTO_PART),
          PERSONAL(DELETED_BY("me.photo, org.set"), EXPORTED_AS("an image file"), AS_BACKED_UP)})},
-    {DIRECTORY_PEOPLE, .rows = ROWS(
+    {DIRECTORY_PEOPLE, .purge = PURGE_DROPS, .rows = ROWS(
         {DIRECTORY_KEYS, OWNER_NAMED_USER, DELETED_BY("me.set"),
          DERIVED, ERASED_WITH("the profile"), DERIVED, ON_RESTORE("it follows the user")})},
     /* This comes last, so that an operator can still find the user after an interrupted erasure.
      * Only an erasure purges it: devices sync from its dropped keys, which also list former logins.
+     * The keys have no text, and the store's weekly sweep removes old values (log/store/erased.c).
      */
     {USER_STREAM, .rows = USER_ROWS},
     {0},

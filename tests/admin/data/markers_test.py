@@ -13,6 +13,7 @@ from kit import DATA, FRONT, TOP, WORK, User, WebSocket, cli, helper, main, requ
 from traces import faked_clock, hours_later, index_rows, let_half_a_day_pass, write_runs
 
 FAR = 4 * 10**12
+SWEEP_HOURS = 13 * 24
 IMAGE = base64.b64decode("UklGRhoAAABXRUJQVlA4TA0AAAAvAAAAEAcQERGIiP4HAA==")
 PUSH_KEYS = {"auth": "BTBZMqHH6r4Tts7J_aSIgg",
              "p256dh": "BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4"}
@@ -33,11 +34,11 @@ UNMARKED = {
     "must be a valid signature": r".*:tok|keys.sign:signed|keys.(secret|identity):proof",
 }
 NEVER_STORED = r".*:(key|q)|note:b|audit:action|link.get:url|(command|push.test):text"
-UNTIL_ERASURE = r"me.set:.*|me.prefs:.*|push.add:.*|keys\..*|hello:ua"
+UNTIL_ERASURE = r"push.add:.*|keys\..*|hello:ua"  # The test does not remove these.
+UNTIL_SWEEP = r"me.set:.*|me.prefs:.*"
 NOT_ERASED = {
     "the audit log has it": r"(hook.new|bot.add|emoji.add|org.set):name|(webhook|command).add:(name|url)"
                             r"|usergroup.set:handle|chat.set:title|org.set:meeting_link",
-    "an old value of the organization stays until the next compaction": r"emoji.add:data|command.add:help",
 }
 NOT_EXPORTED = r"keys\.(?!upload:name).*|push.add:endpoint"  # Keys and ciphertext.
 
@@ -213,7 +214,8 @@ class Markers(unittest.TestCase):
         marked = set(self.markers)
         self.assertEqual(fields - marked - matching(fields, *UNMARKED.values()), set(), "these need a marker")
         stored, lasting = marked - matching(marked, NEVER_STORED), matching(marked, *NOT_ERASED.values())
-        personal = matching(stored, UNTIL_ERASURE)
+        swept = matching(stored, UNTIL_SWEEP)
+        personal = matching(stored, UNTIL_ERASURE) | swept
 
         helper("user", "export", "u/zoe", WORK / "zoe")
         exported = self.fields_in([path.read_bytes() for path in WORK.glob("zoe/**/*.*")])
@@ -244,6 +246,14 @@ class Markers(unittest.TestCase):
         stop_dev()
         self.assertEqual(self.on_disks() - personal - lasting, set())
 
+        def is_swept() -> bool:
+            resume_dev(env=faked_clock()).ok()
+            let_half_a_day_pass(30 + SWEEP_HOURS)
+            stop_dev()
+            return not self.on_disks() & swept
+
+        until(is_swept, "former names and preferences are gone")
+
         resume_dev(env=faked_clock()).ok()
         # The purge has kept what a deleted channel needs in order to be restored.
         copy = json.loads(helper("chat", "restore", WORK / "backups", self.deleted, "--json", env=faked_clock()))
@@ -251,8 +261,8 @@ class Markers(unittest.TestCase):
         self.ask("invite.new", note="*")
         helper("user", "erase", "--yes", "u/zoe", env=faked_clock())
         self.assertEqual(self.in_responses(self.alice), set())
-        self.restart(30)
-        let_half_a_day_pass(43)
+        self.restart(30 + SWEEP_HOURS)
+        let_half_a_day_pass(43 + SWEEP_HOURS)
         stop_dev()
         self.assertEqual(self.on_disks() - lasting, set())
 
