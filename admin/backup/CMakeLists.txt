@@ -45,6 +45,7 @@ target_sources(parley PRIVATE
   revocations.c
   revocations_access.c
   revocations_command.c
+  revocations_edits.c
   revocations_file.c
   revocations_keys.c
   revocations_lists.c

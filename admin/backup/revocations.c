@@ -10,7 +10,7 @@
 
 [[gnu::nonstring]] static const uint8_t magic[8] = "parlrevo";
 
-enum { VERSION_FIRST = 1, VERSION_POLICIES = 2 };
+enum { VERSION_FIRST = 1, VERSION_POLICIES = 2, VERSION_EDITS = 3 };
 
 /* ---- attributes ---- */
 
@@ -75,7 +75,8 @@ static void key_decode(struct reader *r, struct revocation *out)
     out->stream = read_slice(r, STREAM_NAME_BYTES_MAX);
     out->user = read_slice(r, ID_BYTES_MAX);
     if (r->failed) return;
-    if (out->kind == REVOKED_MEMBER)
+    if (out->kind == REVOKED_MEMBER || out->kind == REVOKED_EDITS ||
+        out->kind == REVOKED_EDIT_TEXT || out->kind == REVOKED_ENCRYPTION)
         r->failed = chat_parse(out->stream, NULL, NULL) == CHAT_INVALID ||
                     (out->user.len > 0 && !id_valid(out->user));
     else if (out->kind == REVOKED_MESSAGES)
@@ -120,15 +121,26 @@ const struct buf *access_recorded(struct revocations *revocations, struct slice 
     return one != NULL ? &one->bytes : &NONE;
 }
 
+static void entry_free(struct revocation *one)
+{
+    buf_free(&one->key);
+    buf_free(&one->bytes);
+    free(one);
+}
+
+void revocations_remove(struct revocations *revocations, struct revocation *one)
+{
+    HASH_DEL(revocations->all, one);
+    entry_free(one);
+}
+
 static void contents_free(struct revocations *revocations)
 {
     struct revocation *one = revocations->all, *next;
     HASH_CLEAR(hh, revocations->all);
     for (; one != NULL; one = next) {
         next = one->hh.next;
-        buf_free(&one->key);
-        buf_free(&one->bytes);
-        free(one);
+        entry_free(one);
     }
     buf_free(&revocations->lineage);
 }
@@ -155,7 +167,8 @@ void revocations_mark_removed_policies(struct revocations *later, const struct r
 
 uint64_t revocations_digest(const struct revocations *revocations)
 {
-    uint64_t digest = 2 * revocations->parts_count + revocations->has_policies;
+    uint64_t digest =
+        4 * revocations->parts_count + revocations->has_policies + revocations->has_edits;
     for (const struct revocation *one = revocations->all; one != NULL; one = one->hh.next) {
         const uint64_t numbers[] = {one->first, one->last, one->role, one->banned};
         digest = hash64_seed(buf_bytes(&one->key), digest);
@@ -170,7 +183,7 @@ uint64_t revocations_digest(const struct revocations *revocations)
 void revocations_encode(const struct revocations *revocations, struct buf *out)
 {
     buf_put(out, magic, sizeof(magic));
-    buf_u32(out, VERSION_POLICIES);
+    buf_u32(out, revocations->has_edits ? VERSION_EDITS : VERSION_POLICIES);
     buf_u64(out, revocations->cluster);
     buf_u64(out, (uint64_t)revocations->time_ms);
     buf_varint(out, revocations->parts_count);
@@ -193,9 +206,17 @@ void revocations_encode(const struct revocations *revocations, struct buf *out)
 static bool bytes_fit(enum revocation_kind kind, struct slice bytes)
 {
     struct reader r = reader_of(bytes);
-    while (kind != REVOKED_MEMBER && reader_left(&r) > 0 && !r.failed) {
-        if (kind == REVOKED_MESSAGES) {
+    if (kind == REVOKED_MEMBER) return true;
+    if (kind == REVOKED_EDIT_TEXT) {
+        (void)read_varint(&r);
+        (void)read_varint(&r);
+        struct slice author = read_slice(&r, ID_BYTES_MAX);
+        return !r.failed && id_valid(author) && reader_left(&r) <= PAYLOAD_BYTES_MAX;
+    }
+    while (reader_left(&r) > 0 && !r.failed) {
+        if (kind == REVOKED_MESSAGES || kind == REVOKED_EDITS) {
             (void)read_varint(&r);
+            if (kind == REVOKED_EDITS) (void)read_varint(&r);
         } else {
             (void)read_slice(&r, KEY_BYTES_MAX);
             (void)read_slice(&r, VALUE_BYTES_MAX);
@@ -225,9 +246,10 @@ int revocations_decode(struct slice bytes, struct revocations *out)
     if (!slice_equal(read_bytes(&r, sizeof(magic)), (struct slice){magic, sizeof(magic)}))
         return ERR_CORRUPT;
     uint32_t version = read_u32(&r);
-    if (version != VERSION_FIRST && version != VERSION_POLICIES)
+    if (version < VERSION_FIRST || version > VERSION_EDITS)
         return r.failed ? ERR_CORRUPT : ERR_VERSION;
-    out->has_policies = version == VERSION_POLICIES;
+    out->has_policies = version >= VERSION_POLICIES;
+    out->has_edits = version >= VERSION_EDITS;
     out->cluster = read_u64(&r);
     out->time_ms = (int64_t)read_u64(&r);
     out->parts_count = (unsigned)read_bounded(&r, PARTITIONS_MAX);

@@ -3,13 +3,15 @@
  *
  * Revocations are stored in one file next to the backups. revocations_note.c updates them from the
  * cluster, and revocations_redo.c reapplies them after a restore. They cover the cluster's whole
- * lifetime, so they apply to any of its backups. They identify messages by seq and contain no
- * message content. Each `struct revocation` is called an entry.
+ * lifetime, so they apply to any of its backups. They identify messages by seq. Their only
+ * message content is the current text of some edited messages (revocations_edits.h). Each `struct
+ * revocation` is called an entry.
  *
  * Owns: its entries, until revocations_free. Bounds: all entries are in memory, and take about 500
- * bytes per user, 150 per member who left or changed roles and per deleted stream, and 3 per
- * deleted message. Thread: blocks, and runs the event loop. Errors: 0 or an ERR_*, unless stated
- * otherwise. Format: log/FORMAT.md, chapter "A backup". Tests: web_restore_test, revocations_fuzz.
+ * bytes per user, 150 per member who left or changed roles and per deleted stream, 3 per deleted
+ * and 5 per edited message, and EDIT_TEXTS_BYTES_MAX. Thread: blocks, and runs the event loop.
+ * Errors: 0 or an ERR_*, unless stated otherwise. Format: log/FORMAT.md, chapter "A backup". Tests:
+ * web_restore_test, revocations_fuzz.
  */
 #ifndef ADMIN_BACKUP_REVOCATIONS_H_
 #define ADMIN_BACKUP_REVOCATIONS_H_
@@ -35,6 +37,10 @@ enum revocation_kind {
     /* The custom emoji, or a user's timers, that still exist. For an application's stream, `last`
      * is where it ended when it was last deleted. */
     REVOKED_LIST,
+    /* These need version 3 of the file. */
+    REVOKED_EDITS,      /* The edited messages of a chat. */
+    REVOKED_EDIT_TEXT,  /* The latest edit of one message, whose seq in decimal is in `user`. */
+    REVOKED_ENCRYPTION, /* The chat is encrypted end to end. */
     REVOKED_KINDS_END
 };
 
@@ -52,11 +58,12 @@ unsigned group_limits(struct chat_rules rules, bool archived); /* Returns group_
 struct revocation {
     UT_hash_handle hh;
     enum revocation_kind kind;
-    struct slice stream, user; /* Both point into `key`. `user` is set only for REVOKED_MEMBER. */
+    struct slice stream, user; /* Both point into `key`. For most kinds, `user` is empty. */
     struct buf key;
     index_t index; /* A backup that reaches this Raft index already includes the revocation. */
     /* For REVOKED_MESSAGES, the first seq that retention has kept. For REVOKED_MEMBER, the seq of
-     * the join, or 0 if unknown. For REVOKED_GROUP, the group_limit bits. */
+     * the join, or 0 if unknown. For REVOKED_GROUP, the group_limit bits. revocations_edits.c
+     * describes `first`, `last` and `bytes` of its two kinds. */
     seq_t first;
     /* For REVOKED_MESSAGES, the seq of the last recorded deletion. For REVOKED_GROUP, the time in
      * ms until which the group is hidden, or 0. */
@@ -79,7 +86,8 @@ struct revocations {
         index_t index;   /* The last Raft entry that was read from the partition. */
         int64_t time_ms; /* The timestamp of the Raft entry at `index`. */
     } marks[PARTITIONS_MAX];
-    bool has_policies;  /* The file is version 2, which records policies and the lineage. */
+    bool has_policies;  /* From version 2, the file records policies and the lineage. */
+    bool has_edits;     /* From version 3, it also records edits and encryption. */
     struct buf lineage; /* The counters that detect a rollback; see lineage.h. */
     struct revocation *all;
     /* Used during a restore: the revocations of this cluster's successor, which is the next cluster
@@ -107,6 +115,7 @@ bool pair_has(const struct buf *pairs, struct slice key);
  * `stream` and `user` are copied. */
 struct revocation *revocations_find(struct revocations *revocations, enum revocation_kind kind,
                                     struct slice stream, struct slice user, bool make);
+void revocations_remove(struct revocations *revocations, struct revocation *one); /* Frees it. */
 /* Return the key-value pairs of the stream's REVOKED_ACCESS entry, or an empty buffer if there is
  * no such entry. */
 const struct buf *access_recorded(struct revocations *revocations, struct slice stream);
@@ -219,6 +228,8 @@ struct redo_result {
     uint64_t lost_count;
     bool had_stale; /* Some entries were `stale` or `contested`, as defined in `struct history`. */
     json_t *disputes; /* The conflicting credentials (see dispute.h). The caller frees this. */
+    /* The edits that were applied again, and the messages whose edited text was not available. */
+    uint64_t edits_count, lost_edits_count;
     uint64_t streams_count; /* The application streams that were deleted again. */
     json_t *kept_streams;   /* The names of those that were not. The caller frees this. */
 };

@@ -8,6 +8,7 @@
 #include "admin/backup/revocations.h"
 #include "admin/backup/rollback.h"
 #include "admin/cluster/conditions.h"
+#include "log/base/level.h"
 
 #define SUFFIX ".revocations"
 
@@ -151,13 +152,18 @@ static int record_changes(struct cli_link *link, enum revocations_mode mode,
     int err = lineage_read(link, lineage);
     if (err != 0) return err;
     if (!lineage_follows(buf_bytes(lineage), buf_bytes(&known->lineage))) return ERR_RESET;
-    bool older = !known->has_policies && known->parts_count > 0;
-    err = revocations_note(link, known);
-    if (err != 0 || !older) return err;
-    /* The file was version 1, so scan the whole cluster again. That version has no retention
-     * policies, and no lineage (lineage.h) to prove that the cluster was not rolled back. */
-    if (mode == REVOCATIONS_REBUILD) revocations_free(known);
-    memset(known->marks, 0, sizeof(known->marks));
+    bool has_edits = known->has_edits || client_level(link->client) >= LEVEL_REVOKE_EDITS;
+    bool first_version = !known->has_policies;
+    if (known->parts_count > 0 && (first_version || known->has_edits != has_edits)) {
+        /* The file's version lacks some kinds of entries, so check it for a rollback, and then scan
+         * the whole cluster again. Version 1 also has no lineage (lineage.h) to prove that the
+         * cluster was not rolled back. */
+        err = revocations_note(link, known);
+        if (err != 0) return err;
+        if (first_version && mode == REVOCATIONS_REBUILD) revocations_free(known);
+        memset(known->marks, 0, sizeof(known->marks));
+    }
+    known->has_edits = has_edits;
     return revocations_note(link, known);
 }
 

@@ -8,12 +8,13 @@
  * download from it. Instead, the scan uses the chat's attributes and the metadata of its cold
  * pieces. Both are on the nodes' disks. */
 
-#include "admin/backup/revocations.h"
+#include "admin/backup/revocations_edits.h"
 #include "admin/cli/sync.h"
 #include "admin/cold/pieces.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/keys.h"
 #include "chatd/db/life_cycle/undelete.h"
+#include "chatd/db/roster.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -23,12 +24,15 @@
 struct recorder {
     struct cli_link *link;
     struct revocations *revocations;
+    struct edit_recorder edits;
 
     uint64_t streams_count;
     int64_t since_ms;     /* The timestamp at which the previous scan of this partition ended. */
     struct slice stream;  /* The current stream. */
     index_t index;        /* The Raft index of the stream's last change. */
     seq_t cold;           /* The seq of the last cold history record that has been accounted for. */
+    seq_t cold_first;     /* The seq of the first one. */
+    bool cold_changes;    /* The stream's cold history has edits, reactions or pins. */
     bool limits_recorded; /* The stream's group_limits are already recorded. */
     bool admins_recorded; /* The stream's owner and admins are already recorded. */
 };
@@ -119,6 +123,19 @@ static int record_limits(struct recorder *recorder)
     one->first = group_limits(state.rules, state.archived);
     one->last = (uint64_t)state.hidden_until_ms;
     return 0;
+}
+
+static int record_encryption(struct recorder *recorder)
+{
+    struct roster roster;
+    struct slice nobody = slice_str("");
+    if (!recorder->revocations->has_edits ||
+        revocations_find(recorder->revocations, REVOKED_ENCRYPTION, recorder->stream, nobody,
+                         false))
+        return 0;
+    int err = roster_read(recorder->link->task, recorder->stream, &roster);
+    if (err == 0 && roster.since != 0) (void)entry_touch(recorder, REVOKED_ENCRYPTION, nobody);
+    return err;
 }
 
 /* ---- retention ---- */
@@ -308,21 +325,32 @@ static int record_piece(void *arg, const struct piece_view *view)
 {
     struct recorder *recorder = arg;
     struct revocation *one = entry_touch(recorder, REVOKED_MESSAGES, slice_str(""));
-    if (recorder->cold == 0) keep_expired_deletions(one, view->first);
+    if (recorder->cold == 0) {
+        recorder->cold_first = view->first;
+        keep_expired_deletions(one, view->first);
+    }
     one->last = recorder->cold = view->last;
-    for (seq_t seq = view->first; seq <= view->last; seq++)
-        if (view->piece.erased & cold_bit(seq)) buf_varint(&one->bytes, seq);
+    recorder->cold_changes |= view->piece.dependent != 0;
+    for (seq_t seq = view->first; seq <= view->last; seq++) {
+        if (!(view->piece.erased & cold_bit(seq))) continue;
+        buf_varint(&one->bytes, seq);
+        edit_text_remove(recorder->revocations, recorder->stream, seq);
+    }
     return 0;
 }
 
-/* Record the deletions and membership changes in the stream's cold history, and make `query`
- * continue after the last cold record. */
+/* Record the revocations in the stream's cold history, and make `query` continue after the last
+ * cold record. */
 static int record_cold_history(struct recorder *recorder, struct store_query *query)
 {
     bool group = chat_parse(recorder->stream, NULL, NULL) == CHAT_GROUP;
     recorder->cold = 0;
+    recorder->cold_changes = false;
     int err = pieces_of_stream(recorder->link->task, recorder->stream, record_piece, recorder);
     if (err == 0 && group) err = record_membership(recorder);
+    if (err == 0) err = record_encryption(recorder);
+    if (err == 0 && recorder->cold_changes)
+        err = edits_record_cold(&recorder->edits, recorder->cold_first, recorder->cold);
     query->from = recorder->cold + 1;
     return err;
 }
@@ -335,6 +363,7 @@ static void record_deletion(struct recorder *recorder, const struct record_view 
     if (record->seq <= one->last) return;
     one->last = record->seq;
     buf_varint(&one->bytes, record->ref);
+    edit_text_remove(recorder->revocations, recorder->stream, record->ref);
 }
 
 static int record_event(struct recorder *recorder, const struct record_view *record)
@@ -342,6 +371,7 @@ static int record_event(struct recorder *recorder, const struct record_view *rec
     uint16_t kind = record->kind;
     if (slice_is(recorder->stream, REPORTS_STREAM) ? kind == REPORT_CLOSED : kind == EVENT_DEL)
         record_deletion(recorder, record);
+    if (kind == EVENT_ENCRYPT) return record_encryption(recorder);
     if (kind == EVENT_SETTINGS || kind == EVENT_ARCHIVE || kind == EVENT_UNARCHIVE ||
         kind == EVENT_GROUP_DELETED || kind == EVENT_UNDELETE)
         return record_limits(recorder);
@@ -360,6 +390,7 @@ static int record_page(struct recorder *recorder, struct store_query *query)
     int err = db_query(recorder->link->task, query);
     struct slice rows = buf_bytes(&query->rows);
     seq_t seq = 0;
+    if (err == 0) err = edits_record(&recorder->edits, rows);
     for (struct record_view record; err == 0 && next_record(&rows, &record); seq = record.seq)
         err = record_event(recorder, &record);
     task_free_since(recorder->link->task, mark);
@@ -372,14 +403,13 @@ static int record_page(struct recorder *recorder, struct store_query *query)
 }
 
 /* Record the revocations among the chat's events since the previous scan. The first query finds the
- * starting record by its timestamp. In later queries, the nodes filter out messages, edits and
+ * starting record by its timestamp. In later queries, the nodes filter out messages and
  * reactions. */
 static int record_events(struct recorder *recorder, seq_t last)
 {
-    uint8_t skipped_kinds[6];
+    uint8_t skipped_kinds[4];
     put_u16(skipped_kinds, EVENT_MSG);
-    put_u16(skipped_kinds + 2, EVENT_EDIT);
-    put_u16(skipped_kinds + 4, EVENT_REACT);
+    put_u16(skipped_kinds + 2, EVENT_REACT);
     struct store_query query = query_page(STORE_RECORDS_AT, recorder->stream, 1);
     query.from = (uint64_t)recorder->since_ms;
     query.hot_only = true;
@@ -447,8 +477,8 @@ static int record_stream(void *arg, struct slice stream, const struct stream_hea
 {
     struct recorder *recorder = arg;
     struct slice user;
-    recorder->stream = stream;
-    recorder->index = head->index;
+    recorder->stream = recorder->edits.chat = stream;
+    recorder->index = recorder->edits.index = head->index;
     recorder->admins_recorded = recorder->limits_recorded = false;
     output_progress("revocations: %" PRIu64 " stream%s read", PLURAL(recorder->streams_count));
     recorder->streams_count++;
@@ -468,13 +498,16 @@ static int record_stream(void *arg, struct slice stream, const struct stream_hea
     bool deleted = false;
     err = head->first > 1 ? record_group_deletion(recorder, &deleted) : 0;
     if (err == 0 && !deleted && head->first > 1) err = record_expired_events(recorder);
+    if (err == 0 && !deleted && head->first > 1) err = record_encryption(recorder);
     if (err == 0) err = record_direct_bots(recorder);
     return err != 0 || deleted ? err : record_events(recorder, head->last);
 }
 
 int revocations_note(struct cli_link *link, struct revocations *revocations)
 {
-    struct recorder recorder = {.link = link, .revocations = revocations};
+    struct recorder recorder = {.link = link,
+                                .revocations = revocations,
+                                .edits = {.task = link->task, .revocations = revocations}};
     revocations->has_policies = true;
     revocations->cluster = client_cluster(link->client);
     revocations->parts_count = client_partitions(link->client);
@@ -487,5 +520,6 @@ int revocations_note(struct cli_link *link, struct revocations *revocations)
         if (walk.index < mark->index) return ERR_RESET;
         *mark = (struct revocations_mark){walk.index, walk.time_ms};
     }
+    edit_texts_trim(revocations);
     return 0;
 }

@@ -9,7 +9,7 @@
 
 #include "admin/backup/dispute.h"
 #include "admin/backup/fork.h"
-#include "admin/backup/revocations.h"
+#include "admin/backup/revocations_edits.h"
 #include "admin/cli/sync.h"
 #include "admin/data/chat_owner.h"
 #include "chatd/db/bulk/batch.h"
@@ -181,6 +181,44 @@ static int messages_redo(struct replay *replay, const struct revocation *one)
         err = page_delete(replay, one->stream, seqs, count, &at);
 
     return err;
+}
+
+/* ---- edits and encryption ---- */
+
+/* Apply either the plain or the encrypted edits. A message that cannot be edited is deleted. */
+static int edit_or_delete(struct replay *replay, const struct revocation *one, bool encrypted)
+{
+    struct revocation deleted = {.stream = one->stream};
+    struct edit_replay edits = {replay->task,   replay->revocations,    replay->redone,
+                                &deleted.bytes, .unshared = UINT64_MAX, .encrypted = encrypted};
+    int err = 0;
+    if (replay->revocations != replay->own)
+        err = limit_to_fork(replay, one->stream, &edits.unshared);
+    if (err == 0) err = edits_redo(&edits, one);
+    if (err == 0 && deleted.bytes.len > 0) err = messages_redo(replay, &deleted);
+    buf_free(&deleted.bytes);
+    return err == ERR_NO_STREAM ? 0 : err;
+}
+
+static int plain_edits_redo(struct replay *replay, const struct revocation *one)
+{
+    return edit_or_delete(replay, one, false);
+}
+
+static int encrypted_edits_redo(struct replay *replay, const struct revocation *one)
+{
+    return edit_or_delete(replay, one, true);
+}
+
+/* The restore later adds the chat to its members' lists of encrypted chats (roster_restore). */
+static int encryption_redo(struct replay *replay, const struct revocation *one)
+{
+    struct db_txn *txn = db_txn(replay->task, one->stream);
+    db_if_present(txn, slice_str(CHAT_KIND));
+    roster_if_plain(txn);
+    db_put(txn, (struct txn_set){.key = slice_str(CHAT_ROSTER), .flags = TXN_SET_STAMP});
+    group_append_event(txn, EVENT_ENCRYPT, slice_str("operator"), slice_str("{}"));
+    return checked_commit(txn);
 }
 
 /* ---- members ---- */
@@ -604,13 +642,16 @@ int revocations_redo(struct cli_link *link, struct revocations *revocations,
 {
     /* The order matters. Legal holds must be in place before messages are deleted. Chats must be
      * trimmed before events are appended, or the trim could remove the new events. Groups are
-     * hidden only once their members and settings are final. */
+     * hidden only once their members and settings are final. Clients accept plain edits only before
+     * a chat's `encrypt` event, and encrypted ones only after it. */
     static const struct step STEPS[] = {
-        {REVOKED_POLICY, policy_redo},       {REVOKED_MESSAGES, messages_redo},
-        {REVOKED_GROUP, undeletion_redo},    {REVOKED_MEMBER, member_redo},
-        {REVOKED_GROUP, limits_redo},        {REVOKED_ACCESS, account_redo},
-        {REVOKED_ACCESS, resolve_conflicts}, {REVOKED_ACCESS, namespaces_redo},
-        {REVOKED_LIST, lists_redo},          {REVOKED_GROUP, hiding_redo},
+        {REVOKED_POLICY, policy_redo},         {REVOKED_MESSAGES, messages_redo},
+        {REVOKED_GROUP, undeletion_redo},      {REVOKED_EDITS, plain_edits_redo},
+        {REVOKED_MEMBER, member_redo},         {REVOKED_GROUP, limits_redo},
+        {REVOKED_ENCRYPTION, encryption_redo}, {REVOKED_EDITS, encrypted_edits_redo},
+        {REVOKED_ACCESS, account_redo},        {REVOKED_ACCESS, resolve_conflicts},
+        {REVOKED_ACCESS, namespaces_redo},     {REVOKED_LIST, lists_redo},
+        {REVOKED_GROUP, hiding_redo},
     };
     struct replay replay = {.link = link,
                             .own = revocations,

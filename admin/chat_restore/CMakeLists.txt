@@ -3,6 +3,7 @@ target_sources(parley PRIVATE
   attachments.c
   chat_restore.c
   copy.c
+  edits.c
   extract.c
   filter.c
   hidden.c

@@ -19,6 +19,7 @@ static const char TABLES[] =
     /* For filter.c: the messages deleted and users erased since the backup, and the members' roles
      * according to the revocations. */
     "CREATE TABLE deleted(seq INTEGER PRIMARY KEY);"
+    "CREATE TABLE edits(message INTEGER PRIMARY KEY, seq INT, payload TEXT);"
     "CREATE TABLE users(id TEXT PRIMARY KEY, erased INT) WITHOUT ROWID;"
     "CREATE TABLE noted_roles(user TEXT PRIMARY KEY, role INT) WITHOUT ROWID;"
     /* The events, members and files to restore, identified by the original chat's seqs. A
@@ -83,10 +84,8 @@ static void print_omissions(const struct chat_restore *restore)
                     PLURAL(restore->count.deleted), PLURAL(restore->count.removed));
     if (restore->count.later_messages + restore->count.later_others > 0)
         output_text("left out: %" PRIu64 " message%s and %" PRIu64
-                    " other event%s (such as replies, edits and reactions) from after the backup\n",
+                    " other event%s (such as replies and reactions) from after the backup\n",
                     PLURAL(restore->count.later_messages), PLURAL(restore->count.later_others));
-    if (restore->count.later_others > 0)
-        output_text("warning: any text that was edited out after the backup comes back\n");
     if (restore->count.newcomers > 0)
         output_text("left out: %" PRIu64 " member%s who joined after the backup\n",
                     PLURAL(restore->count.newcomers));

@@ -103,6 +103,20 @@ struct slice extract_record(struct chat_restore *restore, struct slice stream, s
 /* Load the chat's records that were in cold history when the backup was made. */
 MUST_CHECK int extract_cold(struct chat_restore *restore);
 
+/* ---- edits.c: the table `edits` has the latest edit of each message, if the backup lacks it ----
+ */
+
+struct revocations;
+void edits_load(struct chat_restore *restore, struct revocations *revocations);
+/* These add the edits in a purged group's tombstone, and an edit event of the original chat. They
+ * return 0 or an ERR_*. */
+MUST_CHECK int edits_load_tombstone(struct chat_restore *restore);
+MUST_CHECK int edits_add(struct chat_restore *restore, const struct record_view *event);
+/* Whether a record of the backup is an edit that a later one has replaced. */
+bool edits_supersede(struct chat_restore *restore, const struct record_view *record);
+/* If the record is a message that was edited after the backup, give it its latest text. */
+void edits_apply(struct chat_restore *restore, struct record_view *record);
+
 /* ---- filter.c ---- */
 
 /* Decide what to restore. Fills the tables `kept` (events), `joining` (members) and `attached`

@@ -97,6 +97,7 @@ static int read_revocations(struct chat_restore *restore, const struct backup_fo
         apply_revocations(restore, &revocations);
         restore->diverged |= revocations.cluster != client_cluster(restore->task->client) ||
                              !lineage_follows(lineage, buf_bytes(&revocations.lineage));
+        edits_load(restore, &revocations);
     }
     revocations_free(&revocations);
     if (err == 0) return 0;
@@ -272,6 +273,7 @@ static int read_later_events(struct chat_restore *restore)
     for (struct record_view record;
          err == 0 && scan_next_readable(scan, &record, &restore->count.unchecked);) {
         if (record.kind == EVENT_DEL) mark_deleted(restore, record.ref);
+        if (record.kind == EVENT_EDIT) err = edits_add(restore, &record);
         if (record.kind == EVENT_KICK && deleted) err = read_final_kick(restore, &record);
         if (record.kind == EVENT_GROUP_DELETED && last == restore->original.last)
             last = record.seq - 1;
@@ -381,7 +383,7 @@ static int filter_event(struct chat_restore *restore, seq_t seq)
     }
     bool copied = record.kind == EVENT_MSG || record.kind == EVENT_EDIT ||
                   record.kind == EVENT_REACT || record.kind == EVENT_PIN;
-    if (!copied || (record.flags & RECORD_ERASED)) return 0;
+    if (!copied || (record.flags & RECORD_ERASED) || edits_supersede(restore, &record)) return 0;
     int err = gone ? 0 : check_authors(restore, &record, &gone);
     if (!gone) keep_event(restore, &record);
     restore->count.deleted += gone && record.kind == EVENT_MSG;
@@ -399,6 +401,7 @@ int filter_chat(struct chat_restore *restore)
     if (rv == 0) rv = check_lost_events(restore);
     if (rv != 0) return rv;
     int err = read_history_rule(restore);
+    if (err == 0) err = edits_load_tombstone(restore);
     if (err == 0) err = read_later_events(restore);
     /* Read CHAT_MEMBER before TOMBSTONE_MEMBER, so that nobody is missed if a group deletion in
      * progress is moving members to the tombstone. */

@@ -233,6 +233,7 @@ static int write_kept(struct replay *replay, int64_t seq, bool placeholder)
     struct slice bytes = extract_record(restore, restore->chat, (seq_t)seq), text = slice_str("");
     struct record_view old;
     bool found = next_record(&bytes, &old);
+    if (found) edits_apply(restore, &old);
     if (found && !placeholder) return write_event(replay, &old);
     if (seq == CLOSING_SEQ) {
         (void)note_time(replay, INT64_MAX);

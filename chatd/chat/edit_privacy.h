@@ -9,6 +9,7 @@
 #ifndef CHATD_CHAT_EDIT_PRIVACY_H_
 #define CHATD_CHAT_EDIT_PRIVACY_H_
 
+#include "chatd/chat/edited_body.h"
 #include "chatd/chat/room.h"
 
 struct viewer {
@@ -20,11 +21,6 @@ struct viewer viewer_of(struct room *room, struct slice user);
 bool viewer_came_later(struct viewer viewer, const struct record_view *record);
 /* Whether a cached event has been replaced by an edit, and so must not go to the user as it is. */
 bool event_is_edited_out(struct room *room, struct slice user, const struct room_event *event);
-
-/* Give a message the body of `edit`. Its new payload is written to `payload`. An encrypted message
- * stays as it is, because clients need its ciphertext to verify edits and to decrypt files. */
-void message_replace_body(struct record_view *message, const struct record_view *edit,
-                          struct buf *payload);
 
 /* Reading the latest edits takes two queries. The first is for the sorted seqs in `messages`, and
  * has the stream and the checks of `like`. */

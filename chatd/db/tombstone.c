@@ -2,6 +2,7 @@
 #include "chatd/db/tombstone.h"
 
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 
 enum {
     PAGE_EVENTS = 1000,
@@ -12,13 +13,14 @@ enum {
     /* The most bytes that one page can add: a 10-byte varint per event, plus the two varints that
      * start the value. */
     PAGE_BYTES_MAX = 10 * (PAGE_EVENTS + 2),
+    EDIT_BYTES_MAX = 2 * 10,
 };
 
 int tombstone_trim(struct db_txn *txn, seq_t last)
 {
-    static const uint8_t SKIPPED[] = {EVENT_MSG, 0, EVENT_EDIT, 0, EVENT_REACT, 0};
+    static const uint8_t SKIPPED[] = {EVENT_MSG, 0, EVENT_REACT, 0};
     struct task *task = txn->task;
-    struct buf *seqs = task_buf(task), *value = task_buf(task);
+    struct buf *seqs = task_buf(task), *edits = task_buf(task), *value = task_buf(task);
     const struct task_block *mark = task_mark(task);
     seq_t first = 1, next = last;
     for (unsigned i = 0;
@@ -31,8 +33,13 @@ int tombstone_trim(struct db_txn *txn, seq_t last)
         if (err == ERR_RESET || err == ERR_COLD) break;
         if (err != 0) return err;
         struct slice rows = buf_bytes(&query.rows);
-        for (struct record_view record; next_record(&rows, &record);)
+        for (struct record_view record; next_record(&rows, &record);) {
             if (record.kind == EVENT_DEL) buf_varint(seqs, record.ref);
+            if (record.kind != EVENT_EDIT || edits->len + EDIT_BYTES_MAX > VALUE_BYTES_MAX)
+                continue;
+            buf_varint(edits, record.ref);
+            buf_varint(edits, record.seq - record.ref);
+        }
         first = query.head.first;
         next = query.more ? query.number : first - 1;
         task_free_since(task, mark);
@@ -43,6 +50,9 @@ int tombstone_trim(struct db_txn *txn, seq_t last)
     struct slice key = task_format(task, TOMBSTONE_EVENTS "%llu", (unsigned long long)last);
     db_if_absent(txn, key);
     db_set(txn, key, buf_bytes(value));
+    if (edits->len > 0 && client_level(task->client) >= LEVEL_REVOKE_EDITS)
+        db_set(txn, task_format(task, TOMBSTONE_EDITS "%llu", (unsigned long long)last),
+               buf_bytes(edits));
     txn->txn.trim = last + 1;
     return 0;
 }

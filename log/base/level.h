@@ -23,6 +23,7 @@ enum {
     LEVEL_REACTOR_TAGS = 15, /* Reactions are tagged by author and message. */
     LEVEL_UNDELETE = 15,     /* A deleted group keeps its events for a week. */
     LEVEL_REQUESTS = 15,     /* Transactions may have a `request`. */
+    LEVEL_REVOKE_EDITS = 15, /* Revocations and tombstones list edits. */
 
     LEVEL_FLOOR = 14, /* The highest level of the previous release. */
     LEVEL_MAX = 15,

@@ -466,6 +466,12 @@ virtual_test(upgrade_test parley_chat
   timing/scene.c
   timing/upgrade_test.c)
 target_link_options(upgrade_test PRIVATE LINKER:--wrap=survey_all_know,--wrap=client_claim,--wrap=record_write)
+virtual_test(edit_level_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/edit_level_test.c
+  timing/scene.c)
+target_link_options(edit_level_test PRIVATE LINKER:--wrap=survey_all_know)
 virtual_test(namespaces_test parley_chat
   lib/browser.c
   lib/people.c

@@ -142,7 +142,7 @@ web_test(sdk_restore_test process sdk/restore release)
 web_test(sdk_lying_server_test process encryption/lying_server release)
 parley_needs(sdk_interruptions_test build:parley-client)
 parley_needs(web_library_test build:parley-client)
-foreach(name devices failures files messages restore)
+foreach(name devices failures files messages restore restore_edits)
   web_test(engine_${name}_test process encryption/${name} release)
 endforeach()
 

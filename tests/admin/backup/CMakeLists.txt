@@ -9,6 +9,7 @@ script_test(quickstart_restore_test process release)
 kit_tests(backup_test backup_damage_test backup_s3_test backup_strict_s3_test rollback_test series_test)
 kit_tests(backup_manual_test cut_test encrypted_copies_test repository_test)
 kit_tests(adopted_bot_test expired_revocations_test narrowed_access_test)
+kit_tests(cold_edits_test)
 web_tests(process release restore)
 
 kit_test(backup_damage_soak soak backup_damage_test)

@@ -117,13 +117,13 @@ class ChatRestore(MonthlyCase):
         bob.send(copy, "third wording", k="edit", re=after["s"])
 
     def test_what_happened_after_the_backup_is_counted(self):
-        seq = self.bob.send(self.chat, "a password")
+        seq = self.bob.send(self.chat, "a message")
         self.back_up()
-        self.bob.send(self.chat, "edited out", k="edit", re=seq)
+        self.bob.send(self.chat, k="react", re=seq, b=THUMB)
         for text in "abc":
             self.alice.send(self.chat, text)
         self.run_restore(self.chat, "--until", "0s", "--dry-run").want(
-            "a chat that still exists", 0, "left out: 3 messages and 1 other event", "edited out")
+            "a chat that still exists", 0, "left out: 3 messages and 1 other event")
         cli("chat", "delete", "--now", "--yes", self.chat).ok()
         result = self.restored(self.chat)
         self.assertEqual((result["later_messages"], result["later_other_events"]), (3, 1))
