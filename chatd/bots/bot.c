@@ -8,6 +8,7 @@
 #include "chatd/db/roster.h"
 
 #include "chatd/bots/action_server.h"
+#include "chatd/bots/command.h"
 #include "chatd/bots/membership.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/rank.h"
@@ -101,13 +102,19 @@ int bot_adopt(struct task *task, struct bot *bot)
     return commit_and_revoke_tokens(txn);
 }
 
-static int drop_action_server(struct task *task, struct slice id)
+/* Delete the bot's URLs and secrets. An outgoing webhook is deleted by its relay. */
+static int drop_integrations(struct task *task, struct slice id)
 {
     struct action_server server;
-    int err = action_server_read(task, id, &server);
-    if (err != 0 || server.url.len == 0) return err;
+    struct item_view app;
+    struct slice app_key = db_name(task, HOOKS_APP, id);
+    int err = commands_drop(task, id);
+    if (err == 0) err = action_server_read(task, id, &server);
+    if (err == 0) err = db_get(task, slice_str(HOOKS_STREAM), app_key, &app);
+    if (err != 0 || (server.url.len == 0 && app.version == 0)) return err;
     struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
-    action_server_put(txn, id, &(struct action_server){0});
+    if (server.url.len > 0) action_server_put(txn, id, &(struct action_server){0});
+    if (app.version != 0) db_drop(txn, app_key);
     return db_commit(txn);
 }
 
@@ -118,7 +125,7 @@ static int finish_removal(struct task *task, const struct intent *intent)
     bool removed = true;
     int err = intent->late ? rank_is_deactivated(task, id, &removed) : 0;
     if (err == 0 && removed) err = bot_leave_groups(task, id, intent->value);
-    if (err == 0 && removed) err = drop_action_server(task, id);
+    if (err == 0 && removed) err = drop_integrations(task, id);
     if (err == 0) err = roster_fence_account(task, id);
     return err != 0 ? err : DIRECTORY_INTENT.run(task, intent);
 }
@@ -142,6 +149,7 @@ int bot_remove(struct task *task, struct slice id, struct slice by)
     if (err != ERR_NOT_FOUND) return err;
     /* A bot that is already deactivated may still be in some groups. */
     err = bot_leave_groups(task, id, by);
+    if (err == 0) err = drop_integrations(task, id);
     return err != 0 ? err : roster_fence_account(task, id);
 }
 

@@ -2,6 +2,7 @@
 #include "chatd/bots/command.h"
 
 #include "chatd/bots/signature.h"
+#include "chatd/db/bulk/batch.h"
 
 void command_encode(const struct slash_command *command, struct buf *out)
 {
@@ -62,4 +63,20 @@ int command_make_room(struct task *task, struct slice chat)
         return db_commit(txn) == 0 ? 0 : ERR_BUSY;
     }
     return ERR_TOO_BIG;
+}
+
+int commands_drop(struct task *task, struct slice bot)
+{
+    struct db_scan *scan = scan_attributes(task, slice_str(HOOKS_STREAM), HOOKS_COMMAND);
+    const struct task_block *mark = task_mark(task);
+    struct slash_command command;
+    for (struct item_view item; db_next_item(scan, &item); task_free_since(task, mark)) {
+        if (command_decode(item.value, &command) != 0 || !slice_equal(command.bot, bot)) continue;
+        struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
+        db_if_equals(txn, item.key, item.value); /* Another bot may have taken the name. */
+        db_drop(txn, item.key);
+        int err = db_commit(txn);
+        if (err != 0 && err != ERR_REJECTED) return err;
+    }
+    return scan->err;
 }

@@ -38,5 +38,7 @@ struct slice command_key(struct task *task, struct slice chat, struct slice name
 /* Make room for another command in the group. At the limit, this deletes a command whose bot has
  * left the group. Returns ERR_TOO_BIG if no command can be deleted. */
 MUST_CHECK int command_make_room(struct task *task, struct slice chat);
+/* Delete the bot's commands in all groups. */
+MUST_CHECK int commands_drop(struct task *task, struct slice bot);
 
 #endif /* CHATD_BOTS_COMMAND_H_ */

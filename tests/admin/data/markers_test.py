@@ -254,7 +254,7 @@ class Markers(unittest.TestCase):
 
         until(is_swept, "former names and preferences are gone")
 
-        resume_dev(env=faked_clock()).ok()
+        self.restart(30 + SWEEP_HOURS)
         # The purge has kept what a deleted channel needs in order to be restored.
         copy = json.loads(helper("chat", "restore", WORK / "backups", self.deleted, "--json", env=faked_clock()))
         self.assertIn("comes back", str(self.alice.events(copy["c"])))
