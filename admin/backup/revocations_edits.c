@@ -79,6 +79,7 @@ static int edits_scan(struct task *task, struct slice chat, struct slice picks,
         struct store_query query = query_page(STORE_ABOUT, chat, PAGE_REFS);
         query.picks = picks;
         query.after = (struct slice){after, sizeof(after)};
+        query.with_hidden = true;
         int err = db_query(task, &query);
         if (err != 0) return err;
         more = query.more;
@@ -240,7 +241,7 @@ static int times_read(struct task *task, struct slice chat, struct slice picks, 
     for (bool more = true; more && picks.len > 0; task_free_since(task, mark)) {
         struct store_query query = query_page(STORE_PICKED, chat, PAGE_MESSAGES);
         query.picks = picks;
-        query.hot_only = true;
+        query.hot_only = query.with_hidden = true;
         int err = db_query(task, &query);
         if (err != 0) return err;
         more = query.more;
@@ -357,6 +358,7 @@ static int edit_redo(const struct edit_replay *replay, struct slice chat, struct
     bool lost = text.payload.len == 0;
     if (edit_text_is_encrypted(&text) != replay->encrypted) return 0;
     struct store_query query = query_records(chat, edit.message, 1);
+    query.with_hidden = true;
     int err = db_query(replay->task, &query);
     struct slice rows = buf_bytes(&query.rows);
     if (err == 0) {
@@ -405,9 +407,10 @@ static int page_redo(const struct edit_replay *replay, struct slice chat, struct
 
 int edits_redo(const struct edit_replay *replay, const struct revocation *one)
 {
-    struct stream_head head;
-    int err = db_head(replay->task, one->stream, &head);
-    if (err != 0) return err;
+    struct store_query stored = {STORE_HEAD, one->stream, .with_hidden = true};
+    int err = db_query(replay->task, &stored);
+    if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+    const struct stream_head head = stored.head;
     struct buf list = {0};
     size_t end = edits_list(buf_bytes(&one->bytes), &list), at = 0;
     struct edit *edits = (void *)list.data;

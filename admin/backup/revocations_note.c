@@ -412,7 +412,7 @@ static int record_events(struct recorder *recorder, seq_t last)
     put_u16(skipped_kinds + 2, EVENT_REACT);
     struct store_query query = query_page(STORE_RECORDS_AT, recorder->stream, 1);
     query.from = (uint64_t)recorder->since_ms;
-    query.hot_only = true;
+    query.hot_only = query.with_hidden = true;
     int err = record_page(recorder, &query);
     query.kind = STORE_RECORDS;
     query.limit_count = SCAN_PAGE_ROWS;
@@ -490,8 +490,12 @@ static int record_stream(void *arg, struct slice stream, const struct stream_hea
         return record_stream_deletion(recorder);
     bool reports = slice_is(stream, REPORTS_STREAM);
     if (err != 0 || (!reports && chat_parse(stream, NULL, NULL) == CHAT_INVALID)) return err;
-    if (head->first > 1)
-        entry_touch(recorder, REVOKED_MESSAGES, slice_str(""))->first = head->first;
+    /* A restore must not delete the messages that a shortened policy has only hidden. */
+    struct store_query stored = {STORE_HEAD, stream, .with_hidden = true};
+    if (head->first > 1) err = db_query(recorder->link->task, &stored);
+    if (err != 0) return err;
+    if (stored.head.first > 1)
+        entry_touch(recorder, REVOKED_MESSAGES, slice_str(""))->first = stored.head.first;
     /* Skip a chat that has no new events, or nothing but messages. `ordinal` counts only messages,
      * so it equals `last` if there are no other events. */
     if (head->last == head->ordinal || head->time_ms < recorder->since_ms) return 0;

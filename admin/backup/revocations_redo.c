@@ -105,6 +105,7 @@ static int cold_delete(struct replay *replay, struct slice chat, const struct re
     if (cold->flags & RECORD_ERASED) return 0;
     put_u64(pick, cold->seq);
     query.picks = (struct slice){pick, sizeof(pick)};
+    query.with_hidden = true;
     int err = db_query(replay->task, &query);
     struct slice rows = buf_bytes(&query.rows);
     if (err == 0 && next_record(&rows, &record)) return message_delete(replay, chat, &record);
@@ -132,7 +133,7 @@ static int page_delete(struct replay *replay, struct slice chat, const seq_t seq
     for (size_t i = *at; i < end; i++)
         if (i == *at || seqs[i] != seqs[i - 1]) buf_u64(picks, seqs[i]);
     query.picks = buf_bytes(picks);
-    query.hot_only = true;
+    query.hot_only = query.with_hidden = true;
     int err = db_query(replay->task, &query);
     struct slice rows = buf_bytes(&query.rows);
     seq_t seq = 0;
@@ -151,6 +152,7 @@ static int limit_to_fork(struct replay *replay, struct slice chat, seq_t *seq)
     struct record_view record;
     struct store_query query = query_page(STORE_RECORDS_AT, chat, 1);
     query.from = (uint64_t)replay->fork_ms + 1;
+    query.with_hidden = true;
     int err = db_query(replay->task, &query);
     struct slice rows = buf_bytes(&query.rows);
     if (err == 0 && next_record(&rows, &record) && record.seq < *seq) *seq = record.seq;
@@ -161,11 +163,12 @@ static int limit_to_fork(struct replay *replay, struct slice chat, seq_t *seq)
 
 static int messages_redo(struct replay *replay, const struct revocation *one)
 {
-    struct stream_head head;
+    struct store_query stored = {STORE_HEAD, one->stream, .with_hidden = true};
     struct reader r = reader_of(buf_bytes(&one->bytes));
     size_t count = 0;
-    int err = db_head(replay->task, one->stream, &head);
-    if (err != 0 || head.version == 0) return err;
+    int err = db_query(replay->task, &stored);
+    if (err != 0) return err == ERR_NO_STREAM ? 0 : err;
+    const struct stream_head head = stored.head;
     struct db_txn *trim = db_txn(replay->task, one->stream);
     trim->txn.trim = replay->history.stale ? 0 : one->first;
     if (replay->history.diverged && trim->txn.trim > head.first)

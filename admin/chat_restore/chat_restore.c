@@ -73,7 +73,8 @@ static json_t *result_json(const struct chat_restore *restore, bool written)
         json_object_set_new(json, counts[i].key, json_of_uint(counts[i].value));
     json_object_set_new(json, "title", json_of_text(restore->title));
     json_object_set_new(json, "archived", json_boolean(restore->archived));
-    json_object_set_new(json, "forever", json_boolean(restore->forever));
+    json_object_set_new(json, "forever", json_boolean(restore->retention.policy.forever));
+    json_object_set_new(json, "retention_paused", json_boolean(restore->retention.paused));
     return json;
 }
 
@@ -129,7 +130,12 @@ static int print_result(const struct chat_restore *restore, bool written)
     print_omissions(restore);
     output_text("the new channel %s private%s\n", dry_run ? "would be" : "is",
                 restore->archived ? " and archived" : "");
-    if (restore->forever)
+    if (restore->retention.paused)
+        output_text(
+            "the original's retention policy applies to it after a day; to keep its older "
+            "messages, change that with `parley retention %s`\n",
+            copy);
+    if (restore->retention.policy.forever)
         output_text(
             "it is exempt from retention until you set a policy with `parley retention %s`\n",
             copy);

@@ -17,6 +17,7 @@
 #include "admin/backup/objects/pool.h"
 #include "admin/cold/objects.h"
 #include "admin/import/stage.h"
+#include "chatd/admin/retention.h"
 #include "chatd/db/chat_codec.h"
 
 enum { COPY_TITLE_BYTES_MAX = 256 }; /* The same limit as in chat.new. */
@@ -51,8 +52,11 @@ struct chat_restore {
     bool diverged;    /* The cluster was restored or rolled back after the backup. */
 
     struct slice copy, title;
-    /* Whether the new group is archived, and whether it is exempt from retention. */
-    bool archived, forever;
+    bool archived;
+    struct {
+        struct retention policy; /* The new group's. */
+        bool paused;             /* Whether the policy has limits, and so waits for a day. */
+    } retention;
     int64_t first_ms, last_ms; /* The times of the first and last restored messages. */
     struct {
         uint64_t messages, files, members;
@@ -146,7 +150,7 @@ MUST_CHECK int replay_events(struct chat_restore *restore, struct buf *times);
 /* Set restore->copy to the new group's id, without writing to the cluster. Sets *written if an
  * earlier run already restored the chat from the same backup. */
 MUST_CHECK int copy_locate(struct chat_restore *restore, bool *written);
-/* Choose the new group's `title`, `archived` and `forever` settings. */
+/* Choose the new group's `title`, `archived` and `retention`. */
 MUST_CHECK int copy_plan(struct chat_restore *restore);
 /* Delete any incomplete groups that interrupted runs left, then create and fill the new group. */
 MUST_CHECK int copy_write(struct chat_restore *restore);

@@ -11,7 +11,6 @@
 #include "admin/chat_restore/chat_restore.h"
 #include "admin/cli/sync.h"
 #include "admin/import/chat.h"
-#include "chatd/admin/retention.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/group_dm.h"
 #include "chatd/db/group_state.h"
@@ -80,6 +79,35 @@ static struct slice choose_title(struct chat_restore *restore)
                        (const char *)title.data);
 }
 
+/* The new group gets the original's policy, after a day in which the operator can change it. */
+static int choose_policy(struct chat_restore *restore)
+{
+    struct task *task = restore->task;
+    struct retention *policy = &restore->retention.policy;
+    uint64_t original_ms = 0, copy_ms = 0;
+    int err = retention_read(task, restore->chat, policy, NULL);
+    if (err == ERR_NO_STREAM) {
+        struct slice ms = task_copy(task, saved_value(restore, KEEP_MS));
+        *policy = retention_of(ms, saved_value(restore, KEEP_BYTES));
+        err = 0;
+    }
+    if (err == 0) err = retention_default_of(task, restore->chat, &original_ms);
+    if (err == 0) err = retention_default_of(task, restore->copy, &copy_ms);
+    /* The copy of a direct chat is a group, and so has another default. */
+    if (policy->days == 0 && !policy->forever && original_ms != copy_ms) {
+        policy->days = (original_ms + DAY_MS - 1) / DAY_MS;
+        policy->forever = original_ms == 0;
+    }
+    restore->retention.paused =
+        policy->days > 0 || policy->bytes > 0 || (!policy->forever && copy_ms > 0);
+    /* A node of 0.5 would ignore the pause, and delete the messages at once. */
+    if (restore->retention.paused && !retention_has_undo(task, restore->copy)) {
+        *policy = (struct retention){.forever = true};
+        restore->retention.paused = false;
+    }
+    return err;
+}
+
 /* Archive the new group if the original chat still exists. Otherwise the conversation could split,
  * and a blocked user could bypass the block. Also archive the new group if the original is now
  * encrypted, so that members cannot continue in plaintext. */
@@ -87,17 +115,11 @@ int copy_plan(struct chat_restore *restore)
 {
     struct task *task = restore->task;
     struct roster roster = {0};
-    struct item_view days = {0}, bytes = {0};
-    uint64_t original_ms = 0, copy_ms = 0;
     int err = roster_read(task, restore->chat, &roster);
-    if (err == 0) err = db_get(task, restore->chat, slice_str(KEEP_MS), &days);
-    if (err == 0) err = db_get(task, restore->chat, slice_str(KEEP_BYTES), &bytes);
-    if (err == 0) err = retention_default_of(task, restore->chat, &original_ms);
-    if (err == 0) err = retention_default_of(task, restore->copy, &copy_ms);
+    if (err == 0) err = choose_policy(restore);
     restore->title = choose_title(restore);
     restore->archived = !restore->deleted || roster.since != 0 ||
                         slice_is(saved_value(restore, CHAT_KIND), KIND_ARCHIVED);
-    restore->forever = days.version != 0 || bytes.version != 0 || original_ms != 0 || copy_ms != 0;
     return chat_restore_check(restore, err);
 }
 
@@ -135,6 +157,11 @@ static const char *choose_settings(struct chat_restore *restore)
     return settings.data;
 }
 
+static struct slice pause_end(struct task *task)
+{
+    return keep_value(task, (uint64_t)env_wall_ms(task->env) + DAY_MS);
+}
+
 /* Create the group with its settings, title and topic before writing any events, because the search
  * indexer reads a group's description only once, at its first event. */
 static int create_group(struct chat_restore *restore)
@@ -153,7 +180,8 @@ static int complete_group(struct chat_restore *restore, struct slice times)
     db_if_absent(txn, slice_str(CHAT_DELETED));
     group_write_settings(txn, choose_settings(restore), restore->archived);
     db_set(txn, slice_str(KEEP_TIMES), times);
-    retention_put(txn, (struct retention){.forever = restore->forever});
+    retention_put(txn, restore->retention.policy);
+    if (restore->retention.paused) db_set(txn, slice_str(KEEP_PAUSE), pause_end(restore->task));
     db_set(txn, slice_str(COPY_SOURCE), source_of(restore));
     return sync_commit(txn);
 }

@@ -79,6 +79,7 @@ int edits_add(struct chat_restore *restore, const struct record_view *event)
     if ((event->flags & RECORD_ERASED) || event->ref > restore->saved.last) return 0;
     if (restore->diverged) {
         struct store_query query = query_records(restore->chat, event->ref, 1);
+        query.with_hidden = true;
         int err = db_query(restore->task, &query);
         struct slice rows = buf_bytes(&query.rows);
         if (err != 0 && err != ERR_RESET && err != ERR_COLD_LOST) return err;

@@ -264,7 +264,7 @@ static void count_later_events(struct chat_restore *restore, seq_t last)
 
 static int read_later_events(struct chat_restore *restore)
 {
-    struct db_scan *scan = scan_records(restore->task, restore->chat);
+    struct db_scan *scan = scan_stored_records(restore->task, restore->chat);
     const struct task_block *mark = task_mark(restore->task);
     bool deleted = false;
     int err = 0;

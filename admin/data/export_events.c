@@ -164,11 +164,12 @@ static int write_event(struct chat_out *chat, const struct record_view *record)
 static int write_events(struct chat_out *chat)
 {
     struct export *export = chat->export;
-    /* Include deleted events that a legal hold preserves, except when exporting one user's data. */
+    /* Under a legal hold, include deleted and hidden events, except in one user's export. */
     bool held = false;
     int err = export->user.len == 0 ? hold_read(export->task, chat->id, &held) : 0;
     if (err == 0 && held) err = names_add_held(&export->names, chat->id);
     struct db_scan *scan = scan_records(export->task, chat->id);
+    scan->query.with_hidden = held;
     const struct task_block *mark = task_mark(export->task);
     for (struct record_view record;
          err == 0 && scan_next_readable(scan, &record, &export->lost_count);) {

@@ -77,14 +77,9 @@ static int run_add(struct cli *cli)
 
 static int count_expired(struct task *task, struct slice chat, struct expiry_count *out)
 {
-    struct item_view age, bytes;
-    int err = db_get(task, chat, slice_str(KEEP_MS), &age);
-    if (err == 0) err = db_get(task, chat, slice_str(KEEP_BYTES), &bytes);
-    if (err != 0) return err;
-    const struct retention policy = {.days = keep_number(age.value) / DAY_MS,
-                                     .bytes = keep_number(bytes.value),
-                                     .forever = slice_is(age.value, "0")};
-    return expiry_of_policy(task, chat, policy, out);
+    struct retention policy;
+    int err = retention_read(task, chat, &policy, NULL);
+    return err != 0 ? err : expiry_of_policy(task, chat, policy, true, out);
 }
 
 #define LIFT_TEXT \

@@ -1,5 +1,6 @@
 /* admin/data/keep.c -- parley retention: show or set the retention policy of a stream. */
 #include "admin/cli/audit.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"
 #include "admin/cli/prompt.h"
 #include "admin/data/expiry.h"
@@ -7,7 +8,8 @@
 
 struct keep_options {
     uint64_t days, bytes;
-    bool forever, as_all, dry_run;
+    bool forever, as_all;
+    struct expiry_options expiry;
 };
 
 static const struct command_option OPTIONS[] = {
@@ -18,27 +20,32 @@ static const struct command_option OPTIONS[] = {
     {"forever", NULL, "Keep all records from now on", OPTION_FLAG(keep_options, forever)},
     {"default", NULL, "Use the default for this kind of chat, set by `parley org retention`",
      OPTION_FLAG(keep_options, as_all)},
-    {"dry-run", NULL, "Print how much history the policy would delete, and change nothing",
-     OPTION_FLAG(keep_options, dry_run)},
+    {OPTION_GROUP(keep_options, expiry, EXPIRY_OPTIONS)},
     {OPTION_YES},
     {0},
 };
 
-/* policy: the stream's attributes under KEEP_PREFIX. */
-static int print_policy(struct cli_link *link, const struct store_query *policy, json_t *amount)
+static int print_policy(struct task *task, const char *name, json_t *amount)
 {
-    const struct stream_head *head = &policy->head;
-    struct item_view own = find_item(buf_bytes(&policy->rows), slice_str(KEEP_MS));
-    uint64_t ms = keep_number(own.value);
-    uint64_t bytes = keep_number(find_item(buf_bytes(&policy->rows), slice_str(KEEP_BYTES)).value);
-    int err = own.version == 0 ? retention_default_of(link->task, policy->stream, &ms) : 0;
+    struct slice stream = slice_str(name);
+    struct store_query policy = query_attributes(stream, slice_str(KEEP_PREFIX), 16);
+    struct store_query stored = {STORE_HEAD, stream, .with_hidden = true};
+    struct retention current;
+    struct retention_undo undo;
+    int err = db_query(task, &policy);
+    if (err == 0) err = db_query(task, &stored);
+    if (err == 0) err = retention_read(task, stream, &current, &undo);
     if (err != 0) return err;
-    bool held = find_item(buf_bytes(&policy->rows), slice_str(KEEP_HOLD)).version != 0;
-    output_json(json_pack("{s:o, s:o, s:o*, s:o*, s:o*, s:O*}", "first", json_of_uint(head->first),
-                          "last", json_of_uint(head->last), "keep_ms",
-                          ms > 0 ? json_of_uint(ms) : NULL, "keep_bytes",
-                          bytes > 0 ? json_of_uint(bytes) : NULL, "held", held ? json_true() : NULL,
-                          "deleting", amount));
+    const struct stream_head *head = &policy.head;
+    struct item_view own = find_item(buf_bytes(&policy.rows), slice_str(KEEP_MS));
+    uint64_t ms = keep_number(own.value), bytes = current.bytes;
+    uint64_t hidden = head->first > stored.head.first ? head->first - stored.head.first : 0;
+    if (own.version == 0) err = retention_default_of(task, stream, &ms);
+    if (err != 0) return err;
+    bool held = find_item(buf_bytes(&policy.rows), slice_str(KEEP_HOLD)).version != 0;
+    int64_t pause_ms =
+        slice_integer(find_item(buf_bytes(&policy.rows), slice_str(KEEP_PAUSE)).value);
+    char date[DATE_TEXT_BYTES];
     if (head->first > head->last)
         output_text("no records; retention:");
     else
@@ -49,6 +56,17 @@ static int print_policy(struct cli_link *link, const struct store_query *policy,
     if (bytes > 0) output_text("%s the last %" PRIu64 " byte%s", ms > 0 ? "," : "", PLURAL(bytes));
     output_text(ms + bytes > 0 ? "\n" : " forever\n");
     if (held) output_text("a legal hold suspends this policy\n");
+    if (pause_ms > env_wall_ms(task->env))
+        output_text("this policy is paused until %s\n", date_text(pause_ms, date));
+    if (hidden > 0)
+        output_text("hidden, but not deleted yet: %" PRIu64 " older record%s\n", PLURAL(hidden));
+    json_t *undoable =
+        expiry_print_undo(task, undo, task_format(task, "parley retention %s", name).data);
+    output_json(json_pack(
+        "{s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*, s:O*}", "first", json_of_uint(head->first),
+        "last", json_of_uint(head->last), "keep_ms", ms > 0 ? json_of_uint(ms) : NULL, "keep_bytes",
+        bytes > 0 ? json_of_uint(bytes) : NULL, "held", held ? json_true() : NULL, "hidden",
+        hidden > 0 ? json_of_uint(hidden) : NULL, "undo", undoable, "deleting", amount));
     return 0;
 }
 
@@ -66,46 +84,65 @@ static int refuse_key_queue(struct task *task, const char *name)
                     name);
 }
 
+static int fail(const struct cli *cli, int err)
+{
+    return err == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
+}
+
+/* `wanted` is NULL if the command line names no policy. */
+static int change(struct cli *cli, const char *name, const struct retention *wanted,
+                  json_t **amount)
+{
+    const struct expiry_options options = ((const struct keep_options *)cli->options)->expiry;
+    struct slice stream = slice_str(name);
+    struct task *task = cli->link->task;
+    struct retention policy;
+    struct retention_undo undo;
+    struct audit *audit;
+    /* Read first: a write would create a missing stream. */
+    int err = retention_read(task, stream, &policy, &undo);
+    if (err != 0) return fail(cli, err);
+    if (options.undo && undo.until_ms == 0)
+        return cli_fail(EXIT_FAILED,
+                        "the policy of %s was not shortened in the last 7 days; for the default, "
+                        "run `parley org retention --undo`",
+                        cli->words[0]);
+    if (options.undo) policy = undo.policy;
+    if (wanted != NULL) policy = *wanted;
+    int rv = expiry_review_policy(cli->link, stream, policy, options, amount);
+    if (rv != 0 || options.dry_run) return rv;
+    rv = record_begin(cli, cli->link, "keep", name, retention_text(task, policy).data, &audit);
+    if (rv != 0) return rv;
+    err = retention_set(task, stream, policy, options.now);
+    record_end(cli->link, audit, err);
+    return fail(cli, err);
+}
+
 static int run(struct cli *cli)
 {
     const struct keep_options *options = cli->options;
+    const struct retention wanted = {options->days, options->bytes, options->forever};
     json_t *amount = NULL;
     const char *name = cli->words[0];
-    bool limits = options->days > 0 || options->bytes > 0;
-    bool writes = limits || options->forever || options->as_all;
+    bool limits = options->days > 0 || options->bytes > 0, dry_run = options->expiry.dry_run;
+    bool sets = limits || options->forever || options->as_all;
+    bool writes = sets || options->expiry.undo || options->expiry.now;
     if (options->forever && limits)
         return cli_fail(EXIT_USAGE, "--forever cannot be used with --days or --bytes");
     if (options->as_all && (limits || options->forever))
         return cli_fail(EXIT_USAGE, "--default cannot be used with --days, --bytes or --forever");
+    if (options->expiry.undo && (sets || options->expiry.now))
+        return cli_fail(EXIT_USAGE, "--undo cannot be used with a new policy or --now");
     if (name[0] == '\0' || strlen(name) > STREAM_NAME_BYTES_MAX)
         return cli_fail(EXIT_USAGE, "a stream name must be 1 to %d bytes long",
                         STREAM_NAME_BYTES_MAX);
-    if (options->dry_run && !writes)
+    if (dry_run && !writes)
         return cli_fail(EXIT_USAGE, "--dry-run requires --days, --bytes, --forever or --default");
-    int rv = writes && !options->dry_run ? cli_connect_to_change(cli) : cli_connect(cli);
+    int rv = writes && !dry_run ? cli_connect_to_change(cli) : cli_connect(cli);
     if (rv == 0) rv = find_chat(cli->link, name, FIND_STREAM, &name);
     if (rv == 0 && limits) rv = refuse_key_queue(cli->link->task, name);
-    if (rv != 0) return rv;
-
-    struct slice stream = slice_str(name);
-    struct task *task = cli->link->task;
-    struct store_query policy = query_attributes(stream, slice_str(KEEP_PREFIX), 16);
-    int err = db_query(task, &policy); /* Read first: a write would create a missing stream. */
-    if (err == 0 && writes) {
-        struct audit *audit;
-        const struct retention wanted = {options->days, options->bytes, options->forever};
-        rv = expiry_review_policy(cli->link, stream, wanted, options->dry_run, &amount);
-        if (rv != 0 || options->dry_run) return rv;
-        rv = record_begin(cli, cli->link, "keep", name, retention_text(task, wanted).data, &audit);
-        if (rv != 0) return rv;
-        struct db_txn *txn = db_txn(task, stream);
-        retention_put(txn, wanted);
-        err = db_commit(txn);
-        record_end(cli->link, audit, err);
-        if (err == 0) err = db_query(task, &policy);
-    }
-    if (err == 0) err = print_policy(cli->link, &policy, amount);
-    return err == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
+    if (rv == 0 && writes) rv = change(cli, name, sets ? &wanted : NULL, &amount);
+    return rv != 0 || dry_run ? rv : fail(cli, print_policy(cli->link->task, name, amount));
 }
 
 const struct command COMMAND_KEEP = {
@@ -113,8 +150,10 @@ const struct command COMMAND_KEEP = {
     .arguments = "STREAM",
     .summary = "Show or set the retention policy of a chat or another stream",
     .details =
-        "A new policy replaces the old one. Records that the policy does not keep are deleted "
-        "permanently. STREAM is a chat id, a channel's exact title, or the name of another stream "
+        "A new policy replaces the old one. Records that the policy does not keep are deleted. "
+        "In a chat, what a shorter policy removes is first hidden for 7 days, in which --undo "
+        "or any longer policy brings it back. STREAM is a chat id, a channel's exact title, or the "
+        "name of another stream "
         "(such as sys/audit). An id or a name takes precedence over a title.",
     .example = "parley retention d/ana/bob --days 90",
     .shared = CLI_CLUSTER,

@@ -326,6 +326,7 @@ static bool txn_print(void *arg, index_t index, int64_t time_ms, const struct tx
     producer_put(dump, txn->producer, txn->n);
     number_put(dump, "checks", txn->checks_count);
     if (txn->trim != 0) number_put(dump, "trim", txn->trim);
+    if (txn->hide != 0) number_put(dump, "hide", txn->hide);
     if (txn->forget != 0) number_put(dump, "forget", txn->forget);
     if (txn->forget_producers != 0) number_put(dump, "forget_producers", txn->forget_producers);
     if (txn->keys.count != 0) number_put(dump, "keys", txn->keys.count);

@@ -26,19 +26,39 @@ static void write_days(struct buf *out, const char *key, uint64_t ms)
     out_key_uint(out, key, ms / DAY_MS + (ms % DAY_MS != 0));
 }
 
+static void write_policy(struct buf *out, struct retention policy)
+{
+    if (policy.days > 0 || policy.forever) out_key_uint(out, "days", policy.days);
+}
+
+static void write_undo(struct buf *out, const char *key, struct retention_undo undo)
+{
+    if (undo.until_ms == 0) return;
+    out_key(out, key);
+    out_object(out);
+    write_policy(out, undo.policy);
+    out_key_uint(out, "until", (uint64_t)undo.until_ms);
+    out_object_end(out);
+}
+
 static int op_retention(struct rpc *rpc)
 {
+    static const char *const UNDOS[RETENTION_KINDS] = {"undo_groups", "undo_direct"};
     struct slice chat = arg_text(rpc->args, "c");
-    struct item_view own = {0};
+    struct retention own = {0};
+    struct retention_undo undo = {0};
     bool partial = false;
     int err = chat.len > 0 ? require_visible(rpc, chat) : 0;
-    if (err == 0 && chat.len > 0) err = db_get(rpc->task, chat, slice_str(KEEP_MS), &own);
+    if (err == 0 && chat.len > 0) err = retention_read(rpc->task, chat, &own, &undo);
+    write_policy(rpc->reply, own);
+    write_undo(rpc->reply, "undo", undo);
     for (unsigned kind = 0; kind < RETENTION_KINDS && err == 0; kind++) {
         uint64_t ms;
         err = retention_default(rpc->task, kind, &ms, &partial);
         write_days(rpc->reply, KINDS[kind], ms);
+        if (err == 0) err = retention_default_undo(rpc->task, kind, &undo);
+        write_undo(rpc->reply, UNDOS[kind], undo);
     }
-    if (own.version != 0) write_days(rpc->reply, "days", keep_number(own.value));
     out_key_bool(rpc->reply, "partial", partial);
     return err;
 }
@@ -52,7 +72,7 @@ static int set_default(struct rpc *rpc, uint64_t days)
     if (err != 0) return err;
     /* After an error, only some partitions may have the new default. Return ERR_UNKNOWN, so that
      * the client repeats the request. */
-    return retention_set_default(rpc->task, kind, days) == 0 ? 0 : ERR_UNKNOWN;
+    return retention_set_default(rpc->task, kind, days, false) == 0 ? 0 : ERR_UNKNOWN;
 }
 
 static int read_policy(struct rpc *rpc, struct retention *out)
@@ -72,9 +92,9 @@ static int op_retention_count(struct rpc *rpc)
     if (err == 0 && chat.len > 0) err = require_visible(rpc, chat);
     if (err != 0) return err;
     err = chat.len > 0
-              ? expiry_of_policy(rpc->task, chat, policy, &count)
+              ? expiry_of_policy(rpc->task, chat, policy, false, &count)
               : expiry_of_default(rpc->task, (enum retention_kind)arg_choice(rpc->args, "kind"),
-                                  policy.days, COUNT_MS_MAX, &count);
+                                  policy.days, false, COUNT_MS_MAX, &count);
     out_key_uint(rpc->reply, "events", count.records);
     out_key_bool(rpc->reply, "partial", count.partial || err == ERR_COLD || err == ERR_COLD_LOST);
     return err == ERR_COLD || err == ERR_COLD_LOST ? 0 : err;
@@ -96,9 +116,7 @@ static int op_retention_set(struct rpc *rpc)
     if (is_dm)
         return rpc_fail(rpc, FAULT_DENIED,
                         "only an operator can set the retention of a group direct message");
-    struct db_txn *txn = db_txn(rpc->task, chat);
-    retention_put(txn, policy);
-    return db_decide(txn);
+    return retention_set(rpc->task, chat, policy, false);
 }
 
 const struct op_row RETENTION_OPS[] = {
@@ -111,13 +129,16 @@ const struct op_row RETENTION_OPS[] = {
              "administrators of the organization.",
      .fields =
          FIELDS(OPTIONAL("c", CHAT, "a group that is open, or of which the caller is a member")),
-     .answers =
-         FIELDS(ALWAYS("groups", "int", "the default for groups"),
-                ALWAYS("direct", "int", "the default for direct chats"),
-                MAYBE("days", "int", "the policy of the group `c`, unless it follows the default"),
-                ALWAYS("partial", "bool",
-                       "`true` if a default applies to only some chats, because its change was "
-                       "interrupted. If that lasts, set it again")),
+     .answers = FIELDS(
+         ALWAYS("groups", "int", "the default for groups"),
+         ALWAYS("direct", "int", "the default for direct chats"),
+         MAYBE("days", "int", "the policy of the group `c`, unless it follows the default"),
+         MAYBE("undo_groups", "retention_undo", "if the default for groups was shortened"),
+         MAYBE("undo_direct", "retention_undo", "if the default for direct chats was shortened"),
+         MAYBE("undo", "retention_undo", "if the policy of the group `c` was shortened"),
+         ALWAYS("partial", "bool",
+                "`true` if a default applies to only some chats, because its change was "
+                "interrupted. If that lasts, set it again")),
      .example = "{}",
      .answer = "{\"groups\":0,\"direct\":365,\"partial\":false}"},
 
@@ -141,7 +162,9 @@ const struct op_row RETENTION_OPS[] = {
      .run = op_retention_set,
      .flags = OP_ORG_ADMIN,
      .does = "Sets a default retention policy, or the policy of one group. Older messages are "
-             "deleted permanently. For administrators of the organization.",
+             "deleted. What a shorter policy removes is first hidden for `undo_days` (see "
+             "`org.get`), and returns if the policy is made longer again. For administrators of "
+             "the organization.",
      .fields = FIELDS(
          OPTIONAL("kind", CHOICE, "the default to set: `groups` or `direct`", CHOICES(KINDS)),
          OPTIONAL("c", CHAT,

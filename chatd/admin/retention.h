@@ -1,7 +1,13 @@
 /* chatd/admin/retention.h -- read and write retention policies (raft/part/keep.h).
  *
  * A stream may have a policy of its own. The defaults for groups and for direct chats are stored as
- * a rule in each partition. Thread: the task's. Errors: those of db_query and db_commit. */
+ * a rule in each partition.
+ *
+ * When a chat's policy or a default is shortened, the earlier one is saved for a week, in which the
+ * nodes only hide what it would have kept. An undo is an ordinary change back to that policy.
+ *
+ * Thread: the task's. Errors: those of db_query and db_commit.
+ * Tests: retention_undo_test, retention_week_test. */
 #ifndef CHATD_ADMIN_RETENTION_H_
 #define CHATD_ADMIN_RETENTION_H_
 
@@ -20,6 +26,21 @@ static inline struct slice keep_value(struct task *task, uint64_t limit)
     return limit == 0 ? slice_str("") : task_format(task, "%" PRIu64, limit);
 }
 
+/* A zeroed policy means that the stream follows the default. */
+struct retention {
+    uint64_t days, bytes;
+    bool forever;
+};
+
+/* The policy from before the latest shortening that can still be undone. */
+struct retention_undo {
+    int64_t until_ms; /* 0: there is none. */
+    struct retention policy;
+};
+
+/* Whether a shortening would be undoable now. An empty `stream` stands for the defaults. */
+bool retention_has_undo(struct task *task, struct slice stream);
+
 /* ---- organization defaults ---- */
 
 /* Passing RETENTION_KINDS as a kind selects both kinds, except in retention_default. */
@@ -34,20 +55,27 @@ MUST_CHECK int retention_default(struct task *task, enum retention_kind kind, ui
 /* Read the default retention period for `chat`. *ms is 0 if there is no limit, or if the stream is
  * not a chat. */
 MUST_CHECK int retention_default_of(struct task *task, struct slice chat, uint64_t *ms);
-/* Set the default retention period; 0 days means no limit. After an error, only some partitions may
- * have the new rule. */
-MUST_CHECK int retention_set_default(struct task *task, enum retention_kind kind, uint64_t days);
+/* Read what undoing the latest shortening of one default would set. */
+MUST_CHECK int retention_default_undo(struct task *task, enum retention_kind kind,
+                                      struct retention_undo *out);
+/* Set the default retention period; 0 days means no limit. With `now`, neither this change nor an
+ * earlier one can be undone. After an error, only some partitions may have the new rule. */
+MUST_CHECK int retention_set_default(struct task *task, enum retention_kind kind, uint64_t days,
+                                     bool now);
 /* Describe a new default for the audit log. The result is a C string in the task's memory. */
 struct slice retention_default_text(struct task *task, enum retention_kind kind, uint64_t days);
 
 /* ---- per-stream policies ---- */
 
-/* A zeroed policy means that the stream follows the default. */
-struct retention {
-    uint64_t days, bytes;
-    bool forever;
-};
-/* Make `txn` replace its stream's retention policy with `policy`. */
+/* Return the policy that the values of KEEP_MS and KEEP_BYTES describe, in whole days. */
+struct retention retention_of(struct slice ms, struct slice bytes);
+/* Read the policy of an existing stream. `undo` may be NULL. */
+MUST_CHECK int retention_read(struct task *task, struct slice stream, struct retention *policy,
+                              struct retention_undo *undo);
+/* Replace the policy of an existing stream. `now` is as in retention_set_default. */
+MUST_CHECK int retention_set(struct task *task, struct slice stream, struct retention policy,
+                             bool now);
+/* Make `txn` give its stream, which is new, this policy. */
 void retention_put(struct db_txn *txn, struct retention policy);
 /* Describe the policy for the audit log. The result is a C string in the task's memory. */
 struct slice retention_text(struct task *task, struct retention policy);

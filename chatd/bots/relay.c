@@ -33,8 +33,7 @@ enum {
     STANDBY_MS = 10 * 1000,
     BACKOFF_FIRST_MS = 1000, /* The first retry delay; doubles with each failure. */
     BACKOFF_MAX_MS = 10 * 60000,
-    RETRY_MS = 1000,  /* The delay after a failed log store request. */
-    HIDDEN_MS = 5000, /* How often to check whether a deleted group has come back. */
+    RETRY_MS = 1000, /* The delay after a failed log store request. */
     /* A page of events older than this is read again, because its events may have been deleted or
      * the bot removed. */
     FRESH_MS = 2000,
@@ -60,9 +59,10 @@ struct relay {
     char *url;                /* NULL until the webhook's HOOKS_TARGET attribute has been read. */
     struct client_tail *tail; /* The subscription to the group. */
     seq_t head;
-    bool busy;   /* A request or a task is under way. */
-    bool gone;   /* The webhook was deleted; free the relay once idle. */
-    bool listed; /* The watch has delivered the webhook since it last started. */
+    seq_t hidden_at; /* The group was deleted at this head. Its return or purge adds an event. */
+    bool busy;       /* A request or a task is under way. */
+    bool gone;       /* The webhook was deleted; free the relay once idle. */
+    bool listed;     /* The watch has delivered the webhook since it last started. */
     struct lease lease;
     struct client_txn lease_txn;
     enum assignment_role role;
@@ -515,15 +515,17 @@ static int read_page(struct task *task, struct relay *relay)
 
 static void read_events(struct task *task, void *arg)
 {
-    const struct relay *relay = arg;
+    struct relay *relay = arg;
     struct item_view hidden = {0};
+    seq_t head = relay->head;
     int err = read_page(task, arg);
     /* A group that can be undeleted keeps its webhooks, although it has no members. */
     if ((err == ERR_REJECTED || err == ERR_NOT_FOUND) &&
         db_get(task, relay->to.chat, slice_str(CHAT_UNDO_SINCE), &hidden) != 0)
         err = ERR_CANCELED;
+    if (hidden.version != 0) relay->hidden_at = head;
     if (hidden.version != 0)
-        relay_idle(arg, HIDDEN_MS);
+        relay_idle(arg, 0);
     else if (err == ERR_REJECTED || err == ERR_NO_STREAM)
         delete_webhook(task, arg);
     else if (err == ERR_NOT_FOUND)
@@ -591,7 +593,8 @@ static void relay_step(struct relay *relay)
     else if (relay->tail == NULL)
         relay->tail = client_tail_open(relay->worker->client, relay->to.chat, TAIL_HEADS,
                                        (struct tail_position){0, 0}, false, &CHAT, relay);
-    else if (relay->head <= lease->done && !(ours && lease->done > lease->written))
+    else if ((relay->head <= lease->done || relay->head <= relay->hidden_at) &&
+             !(ours && lease->done > lease->written))
         return;
     else if (!ours)
         lease_take(relay);

@@ -241,7 +241,8 @@ uint64_t room_read_ordinal(const struct room *room, const struct room_member *me
     uint64_t ordinal = member->read_ordinal;
     if (ordinal < member->value.joined_ordinal && !room->about.rules.history_all)
         ordinal = member->value.joined_ordinal;
-    return ordinal < room->trimmed_ordinal ? room->trimmed_ordinal : ordinal;
+    if (ordinal < room->expired.hidden) ordinal = room->expired.hidden;
+    return ordinal < room->expired.trimmed ? room->expired.trimmed : ordinal;
 }
 
 /* Return the member's read position in a thread, as shown to `viewer`. Do not report replies that

@@ -29,6 +29,9 @@ struct pin {
     bool on;            /* False for an unpin and for an erased event. */
 };
 
+/* Which events to read. The snapshot must keep the pins that retention has only hidden. */
+enum reach { REACH_SHOWN, REACH_HOT, REACH_ALL };
+
 static struct pin *pins_array(const struct pins *pins)
 {
     return (struct pin *)pins->found->data;
@@ -50,7 +53,7 @@ static size_t bytes_through(struct slice seqs, seq_t last)
 
 /* Call `each` for the events at `seqs`, which is a list of u64 in ascending order. Events in a lost
  * piece of cold history are skipped. */
-static int read_events(struct pins *pins, struct slice seqs, bool hot_only, pin_each each,
+static int read_events(struct pins *pins, struct slice seqs, enum reach reach, pin_each each,
                        void *arg)
 {
     const struct task_block *mark = task_mark(pins->task);
@@ -59,7 +62,8 @@ static int read_events(struct pins *pins, struct slice seqs, bool hot_only, pin_
         if (by_piece) bytes = bytes_through(seqs, cold_piece_last(get_u64(seqs.data)));
         struct store_query query = query_page(STORE_PICKED, pins->chat, PICKS_MAX);
         query.picks = slice_range(seqs, 0, bytes);
-        query.hot_only = hot_only;
+        query.hot_only = reach == REACH_HOT;
+        query.with_hidden = reach != REACH_SHOWN;
         int err = pins->read(pins->arg, &query);
         if (err == ERR_COLD_LOST) {
             if (by_piece) seqs = slice_from(seqs, bytes);
@@ -89,18 +93,17 @@ static void skip_erased(void *arg, const struct record_view *event)
     if (!(event->flags & RECORD_ERASED)) filter->each(filter->arg, event);
 }
 
-static int read_live(struct pins *pins, bool hot_only, pin_each each, void *arg)
+static int read_live(struct pins *pins, enum reach reach, pin_each each, void *arg)
 {
     struct buf *seqs = task_buf(pins->task);
     for (size_t i = 0; i < pins_count(pins); i++)
         buf_u64(seqs, pins_array(pins)[i].seq);
-    return read_events(pins, buf_bytes(seqs), hot_only, skip_erased,
-                       &(struct live_filter){each, arg});
+    return read_events(pins, buf_bytes(seqs), reach, skip_erased, &(struct live_filter){each, arg});
 }
 
 int pins_read(struct pins *pins, pin_each each, void *arg)
 {
-    return read_live(pins, false, each, arg);
+    return read_live(pins, REACH_SHOWN, each, arg);
 }
 
 /* ---- reducing the events to the pins in effect ---- */
@@ -149,7 +152,7 @@ static void keep_survivor(void *arg, const struct record_view *event)
 static int drop_erased(struct pins *pins)
 {
     struct survivors list = {pins_array(pins), .count = pins_count(pins)};
-    int err = read_live(pins, true, keep_survivor, &list);
+    int err = read_live(pins, REACH_HOT, keep_survivor, &list);
     if (err != 0) return err;
     size_t excess = list.kept > LISTED_MAX ? list.kept - LISTED_MAX : 0;
     pins->found->len = (list.kept - excess) * sizeof(struct pin);
@@ -227,6 +230,7 @@ static int search_history(struct pins *pins, seq_t to)
         query.to = by_piece && cold_piece_last(query.from) < to ? cold_piece_last(query.from) : to;
         query.prefix = buf_bytes(skipped_kinds);
         query.hot_only = pins->hot_only;
+        query.with_hidden = true;
         int err = pins->read(pins->arg, &query);
         if (err == ERR_COLD_LOST) { /* That must not hide all other pins for good. */
             pins->skipped_lost = true;
@@ -251,6 +255,7 @@ static int read_index(struct pins *pins, struct slice *seqs)
     struct store_query query = query_page(STORE_TAG, pins->chat, TAG_SEQS_MAX);
     struct buf *list = task_buf(pins->task);
     query.prefix = slice_str(PIN_TAG);
+    query.with_hidden = true;
     query.limit_bytes = BODY_BYTES_MAX;
     int err = pins->read(pins->arg, &query);
     struct slice rows = buf_bytes(&query.rows);
@@ -278,7 +283,8 @@ static int collect(struct pins *pins, struct slice seqs)
     }
     while (seqs.len > 0 && get_u64(seqs.data) <= pins->through)
         seqs = slice_from(seqs, sizeof(seq_t));
-    if (err == 0) err = read_events(pins, seqs, pins->hot_only, add_event, pins);
+    if (err == 0)
+        err = read_events(pins, seqs, pins->hot_only ? REACH_HOT : REACH_ALL, add_event, pins);
     if (err != 0 || pins->lacks_cold) return err != 0 ? err : ERR_COLD;
     drop_superseded(pins);
     if (pins->skipped_lost) return 0; /* The operator may yet restore that piece. */

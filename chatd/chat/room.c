@@ -171,7 +171,9 @@ static void item_apply(struct room *room, const struct item_view *item)
     else if (slice_equal(item->key, slice_str(CHAT_KIND)))
         kind_item(room, item);
     else if (slice_equal(item->key, slice_str(TXN_TRIMMED)) && item->value.len >= TXN_STAMP_BYTES)
-        room->trimmed_ordinal = get_u64((const uint8_t *)item->value.data + 8);
+        room->expired.trimmed = get_u64((const uint8_t *)item->value.data + 8);
+    else if (slice_equal(item->key, slice_str(TXN_HIDDEN)) && item->value.len >= TXN_STAMP_BYTES)
+        room->expired.hidden = get_u64((const uint8_t *)item->value.data + 8);
     else if (slice_equal(item->key, slice_str(MEETING_KEY)))
         meeting_item(room, item);
     else if (slice_equal(item->key, slice_str(CHAT_ROSTER)))

@@ -183,7 +183,9 @@ struct room {
     struct room_members members;
     unsigned members_count; /* Those with member set. */
     struct room_about about;
-    uint64_t trimmed_ordinal;  /* The last ordinal that retention removed. */
+    struct {
+        uint64_t trimmed, hidden; /* The last ordinals that retention removed and hid, or 0. */
+    } expired;
     uint64_t bans;             /* Version of the last ban; 0: there was none. */
     uint64_t reactions_erased; /* The version of CHAT_REACTIONS_ERASED; 0: there is none. */
     seq_t replies_since;       /* The seq in CHAT_REPLIES; 0: there is none. */

@@ -123,6 +123,7 @@ int group_find_same_title(struct task *task, struct slice chat, struct slice tit
 static int trim_events(struct task *task, struct slice chat)
 {
     struct store_query query = query_attributes(chat, slice_str(CHAT_DELETED), 1);
+    query.with_hidden = true;
     int err = db_query(task, &query);
     struct item_view deleted = find_item(buf_bytes(&query.rows), slice_str(CHAT_DELETED));
     if (err != 0 || deleted.value.len < TXN_STAMP_BYTES) return err;

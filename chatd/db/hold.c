@@ -28,6 +28,7 @@ static struct slice event_key(struct task *task, seq_t seq)
 static int read_record(struct task *task, struct slice stream, seq_t seq, struct record_view *out)
 {
     struct store_query query = query_records(stream, seq, 1);
+    query.with_hidden = true;
     int err = db_query(task, &query);
     struct slice rows = buf_bytes(&query.rows);
     if (err == ERR_RESET || err == ERR_NO_STREAM) return ERR_NOT_FOUND;
@@ -77,6 +78,7 @@ static int copy_picked(struct task *task, struct slice chat, struct slice picks)
         size_t count = 0;
         struct store_query query = query_page(STORE_PICKED, chat, PARALLEL_COPIES_MAX);
         query.picks = picks;
+        query.with_hidden = true;
         int err = db_query(task, &query);
         if (err != 0) return err;
         struct slice rows = buf_bytes(&query.rows);
@@ -106,6 +108,7 @@ static int copy_dependents(struct task *task, struct slice chat, seq_t seq)
         struct buf *picks = task_buf(task);
         query.picks = (struct slice){after, sizeof(seq)};
         query.after = (struct slice){after, sizeof(after)};
+        query.with_hidden = true;
         err = db_query(task, &query);
         more = query.more;
         for (struct reader r = reader_of(buf_bytes(&query.rows));
@@ -176,7 +179,7 @@ static int count_deleted(struct task *task, struct slice chat, struct buf *picks
     for (struct slice left = buf_bytes(picks); left.len > 0; task_free_since(task, mark)) {
         struct store_query query = query_page(STORE_PICKED, chat, PAGE_ROWS);
         query.picks = left;
-        query.hot_only = true;
+        query.hot_only = query.with_hidden = true;
         int err = db_query(task, &query);
         if (err != 0) return err;
         struct slice rows = buf_bytes(&query.rows);

@@ -26,7 +26,7 @@ int tombstone_trim(struct db_txn *txn, seq_t last)
     for (unsigned i = 0;
          i < PAGES_MAX && next >= first && seqs->len + PAGE_BYTES_MAX <= VALUE_BYTES_MAX; i++) {
         struct store_query query = query_records(txn->txn.stream, next, PAGE_EVENTS);
-        query.backwards = query.hot_only = true;
+        query.backwards = query.hot_only = query.with_hidden = true;
         query.prefix = (struct slice){SKIPPED, sizeof(SKIPPED)};
         int err = db_query(task, &query);
         if (err == ERR_RESET) first = next + 1;

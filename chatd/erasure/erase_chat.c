@@ -98,7 +98,7 @@ static int flush_deletions(struct batch *batch, bool preserved)
 static int delete_events(struct erasure *erasure, struct slice chat, bool held)
 {
     int err = 0;
-    struct db_scan *scan = scan_records(erasure->task, chat);
+    struct db_scan *scan = scan_stored_records(erasure->task, chat);
     struct batch batch = batch_begin(erasure->task, chat);
     seq_t first = 0, next = 0;
     for (struct record_view record;
@@ -128,7 +128,7 @@ int erase_meets_hold(const struct erasure *erasure, struct slice chat, bool *hel
     err = db_get(task, KEY(USER_STREAM, erasure->user), KEY(USER_CHAT, chat), &listing);
     if (err != 0 || listing.version != 0) return err;
     /* Imports and forwards put a user's messages into chats that the user never joined. */
-    struct db_scan *scan = scan_records(task, chat);
+    struct db_scan *scan = scan_stored_records(task, chat);
     const struct task_block *mark = task_mark(task);
     for (struct record_view record; scan_next_readable(scan, &record, &(uint64_t){0});) {
         if (record.flags & RECORD_ERASED) err = hold_recover(task, chat, &record);

@@ -64,6 +64,7 @@ int gc_message_deleted(struct task *task, struct slice chat, seq_t seq, bool hot
 {
     struct store_query query = query_records(chat, seq, 1);
     query.hot_only = hot_only;
+    query.with_hidden = true;
     query.to = seq;
     query.limit_bytes = PAYLOAD_BYTES_MAX;
     int err = db_query(task, &query);

@@ -253,6 +253,11 @@ static int may_access(struct rpc *rpc, const struct file *file, struct slice cha
     bool own = slice_equal(file->chat, chat) && file_owned(file, rpc->user);
     int err = reference_find(rpc->task, chat, file->id, 0, &member, &found);
     if (err == ERR_NO_STREAM && own && is_direct_chat_of(chat, rpc->user)) err = 0;
+    if (err == 0 && own && !upload && found.seq == 0 && found.head.first > 1) {
+        /* Not even its uploader may read a file that only hidden messages attach. */
+        err = reference_find(rpc->task, chat, file->id, 0, NULL, &found);
+        if (err == 0 && found.seq != 0) err = ERR_NOT_FOUND;
+    }
     if (err != 0 || (own && !upload)) return err;
     if (!own && (upload || found.seq == 0)) return ERR_NOT_FOUND;
     /* The members of a direct chat can see its whole history, so skip the history check. Bots are

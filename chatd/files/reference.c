@@ -15,6 +15,7 @@ int reference_find(struct task *task, struct slice chat, struct slice id, seq_t 
     tags.prefix = db_name(task, FILE_TAG, id);
     tags.checks = check;
     tags.checks_count = check != NULL;
+    tags.with_hidden = check == NULL;
     const struct task_block *mark = task_mark(task);
     unsigned deleted_count = 0;
     *out = (struct reference){0};
@@ -36,6 +37,7 @@ int reference_find(struct task *task, struct slice chat, struct slice id, seq_t 
         /* There is no need to fetch cold history, because a cold message's stub shows whether it is
          * deleted. */
         messages.hot_only = true;
+        messages.with_hidden = tags.with_hidden;
         err = db_query(task, &messages);
         if (err != 0) return err;
         out->head = messages.head;

@@ -15,8 +15,9 @@ struct reference {
 };
 
 /* Search `chat`, starting at seq `from`, for an undeleted message that attaches the file `id`.
- * `check` is an optional condition on the chat's stream. Returns ERR_REJECTED if the check fails,
- * and ERR_NO_STREAM if there is no such chat. */
+ * `check` is the condition under which a user may read the chat. If it is NULL, the search is for
+ * the server, and also finds messages that retention has hidden. Returns ERR_REJECTED if the check
+ * fails, and ERR_NO_STREAM if there is no such chat. */
 MUST_CHECK int reference_find(struct task *task, struct slice chat, struct slice id, seq_t from,
                               const struct txn_check *check, struct reference *out);
 

@@ -378,6 +378,7 @@ export class Client {
                 continue;
             }
             if (row.first) one?.dropBefore(row.first);
+            if (one?.phase === 'open') one.reachBack(row.first ?? 1);
             if (one) one.chat.mark(this.me, { recv: row.recv, read: row.read });
             const replies = row.threads && one ? one.newReplies.splice(0) : [];
             for (const ev of replies) if (this.now() - ev.ts < NEW_REPLY_MS) this.threadNews(ev);

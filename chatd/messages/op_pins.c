@@ -52,7 +52,8 @@ static int op_pins(struct rpc *rpc)
         struct room *room;
         err = rpc_await_room(rpc, pins.head.version, &room);
         if (err != 0) return err;
-        write_pins(rows, rpc_first_visible(rpc, room), rpc->reply);
+        seq_t first = rpc_first_visible(rpc, room);
+        write_pins(rows, first > room->head.first ? first : room->head.first, rpc->reply);
     }
     out_array_end(rpc->reply);
     return 0;

@@ -151,6 +151,7 @@ static int read_target(struct task *task, struct send *send, bool hot_only,
                                     .stream = send_chat(send),
                                     .from = send_target(send),
                                     .hot_only = hot_only,
+                                    .with_hidden = send->kind == EVENT_DEL,
                                     .limit_count = 1,
                                     .limit_bytes = PAYLOAD_BYTES_MAX};
         int err = call_read_chat(task, &send->call, &query);

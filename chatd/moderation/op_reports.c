@@ -181,6 +181,7 @@ static int op_report_close(struct rpc *rpc)
 static int read_event(struct rpc *rpc, struct slice chat, seq_t seq, struct record_view *event)
 {
     struct store_query query = query_records(chat, seq, 1);
+    query.with_hidden = true;
     int err = call_read_chat(rpc->task, rpc->call, &query);
     if (err != 0) return err == ERR_RESET || err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
     struct slice rows = buf_bytes(&query.rows);

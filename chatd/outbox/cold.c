@@ -64,6 +64,7 @@ static int finish_entry(struct task *task, const struct item_view *entry)
     if (slash == NULL || entry->value.len != sizeof(int64_t)) return ERR_CORRUPT;
     struct store_query page =
         query_page(STORE_RECORDS_AT, (struct slice){key, (size_t)(slash - key)}, PAGE);
+    page.with_hidden = true;
     page.from = get_u64(entry->value.data);
     page.to = strtoull(slash + 1, NULL, 10);
     int err;

@@ -62,7 +62,8 @@ static int finish_fence(struct task *task, const struct intent *intent)
 /* The value is the user who deleted the group. */
 static int finish_deletion(struct task *task, const struct intent *intent)
 {
-    return group_finish_deletion(task, intent->stream, intent->value);
+    int err = group_finish_deletion(task, intent->stream, intent->value);
+    return err != 0 ? err : hidden_drop_preferences(task, intent->stream);
 }
 
 /* The value is the user who undeleted the group. */

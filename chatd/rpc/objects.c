@@ -300,6 +300,12 @@ static const struct op_object OBJECTS[] = {
     {"pinned", "A pinned message.",
      FIELDS(ALWAYS("s", "seq", "the message"), ALWAYS("ts", "time", "when it was pinned"),
             ALWAYS("u", "user", "the user who pinned the message"))},
+    {"retention_undo", "The policy from before a shortening that can still be undone.",
+     FIELDS(
+         MAYBE(
+             "days", "int",
+             "pass this to `retention.set` to undo it; missing if the group followed the default"),
+         ALWAYS("until", "time", "when the hidden messages are deleted"))},
     {"thread", "A thread that the user follows.",
      FIELDS(ALWAYS("c", "chat", "its chat"),
             ALWAYS("th", "seq", "the root message; pass it as `th` to `hist` to read the thread"),

@@ -555,6 +555,7 @@ static int64_t message_id(const struct chat *chat, seq_t seq)
 static int chat_trim(struct index_store *store, struct chat *chat)
 {
     int err = 0;
+    if (chat->batch->first < chat->known.first) chat->known.first = chat->batch->first;
     while (err == 0 && chat->batch->first > chat->known.first) {
         int64_t id;
         sqlite3_stmt *next = ready(store, MESSAGE_NEXT, message_id(chat, 0));

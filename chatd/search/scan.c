@@ -266,8 +266,8 @@ static int read_originals(struct scan *scan, const struct stale_chat *chat,
 
 /* ---- one chat ---- */
 
-/* Handle an edit whose original message cannot be read from cold history. Mark the chat as
- * unindexed up to page_last. scan_history will retry that range, so later events need not wait. */
+/* Mark the chat as unindexed up to page_last, such as for an edit whose original message cannot be
+ * read from cold history. scan_history will read that range, so later events need not wait. */
 static int reopen_history(struct scan *scan, struct stale_chat *chat, seq_t page_last)
 {
     chat->low = page_last + 1;
@@ -347,6 +347,8 @@ static int index_chat(struct scan *scan, struct stale_chat *chat)
     int err = ahead_fill(scan);
     if (err == 0 && needs_description(chat)) err = ahead_take(scan, &description);
     chat->description = buf_bytes(&description.rows);
+    /* Hidden messages have returned. Index the whole chat again, for the sake of their edits. */
+    if (err == 0 && chat->first < chat->known.first) err = reopen_history(scan, chat, chat->last);
     for (bool first = true, more = true; more && err == 0; first = false) {
         if (batch_is_full(scan)) err = write_batch(scan, &scan->batch);
         if (err == 0) err = index_pages(scan, chat, first, &more);
@@ -410,7 +412,7 @@ static void plan_chat(struct scan *scan, struct slice name, const struct stream_
     }
     if (chat.backward && head->time_ms < scan->horizon_ms)
         scan->scanner->history.unfinished = true;
-    else if (has_more(&chat) || head->first > known.first)
+    else if (has_more(&chat) || head->first != known.first)
         scan->chats[scan->chats_count++] = chat;
 }
 

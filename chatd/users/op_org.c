@@ -85,7 +85,8 @@ static const struct field ORG_FIELDS[] = {
     ALWAYS("channels", "chat[]", "the groups that new members join; a guest gets none"),
     MAYBE("sample", "bool", "`true` if `parley dev --demo` filled the cluster with sample data"),
     ALWAYS("undo_days", "int",
-           "for how many days `chat.delete` can be undone: 7, or 0 below cluster level 15"),
+           "for how many days `chat.delete` and `retention.set` can be undone: 7, or 0 below "
+           "cluster level 15"),
     {0}};
 
 const struct op_row ORG_OPS[] = {

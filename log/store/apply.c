@@ -198,12 +198,22 @@ static void producer_note(struct change *c)
 
 /* ---- judging: the state before ---- */
 
+static bool erased_here(struct change *c, seq_t seq)
+{
+    c->work += c->txn->erases_count / 64;
+    for (unsigned i = 0; i < c->txn->erases_count; i++)
+        if (c->txn->erases[i] == seq) return true;
+    return false;
+}
+
 static bool check_holds(struct change *c, const struct txn_check *check)
 {
     uint64_t version = c->head.version;
     c->work++;
     int holds = reading_check(&c->reading, c->txn->stream, &c->head, check, &version);
     CHECK(holds >= 0);
+    if (check->kind == TXN_IF_NOT_ERASED && check->number < c->head.shown)
+        holds = holds && erased_here(c, check->number);
     if (holds || MUTANT(checks_skipped)) return true;
     c->outcome.version = version;
     return false;
@@ -230,14 +240,6 @@ static bool advance_holds(struct change *c, const struct txn_advance *advance)
     if (advance->flags & TXN_ADVANCE_WRITTEN) return true;
     bool within = advance->seq <= c->head.last && advance->ordinal <= c->head.ordinal;
     return within || !advance_counts(c, advance);
-}
-
-static bool erased_here(struct change *c, seq_t seq)
-{
-    c->work += c->txn->erases_count / 64;
-    for (unsigned i = 0; i < c->txn->erases_count; i++)
-        if (c->txn->erases[i] == seq) return true;
-    return false;
 }
 
 static bool erase_holds(struct change *c, seq_t seq)
@@ -513,10 +515,32 @@ static void trim_do(struct change *c)
     put(c, &key);
     dead_note(c->store, c->index, first - c->head.first);
     c->head.first = first;
+    if (first >= c->head.shown) c->head.shown = 0;
     if (first > c->head.cold)
         c->head.cold = 0;
     else if (first != cold_piece_first(first))
         cold_erase(c, first, cold_bit(first) - 1);
+    c->changed = true;
+}
+
+static void hide_do(struct change *c)
+{
+    struct row_key key;
+    uint8_t stamp[TXN_STAMP_BYTES] = {0};
+    seq_t shown = c->txn->hide > c->head.last ? c->head.last + 1 : c->txn->hide;
+    if (shown <= c->head.first) shown = 0;
+    if (c->txn->hide == 0 || shown == c->head.shown) return;
+    if (shown != 0) {
+        struct record_view before = {.ordinal = c->head.ordinal};
+        if (shown <= c->head.last) CHECK(record_load(c, shown - 1, &before));
+        put_u64(stamp, shown - 1);
+        put_u64(stamp + 8, before.ordinal);
+    }
+    struct attribute_row row = {.version = c->version, .value = {stamp, sizeof(stamp)}};
+    attribute_row_put(value_begin(c), &row);
+    row_key_make(&key, c->txn->stream, ROW_ATTRIBUTE, slice_str(TXN_HIDDEN));
+    put(c, &key);
+    c->head.shown = shown;
     c->changed = true;
 }
 
@@ -588,6 +612,7 @@ static void txn_end(struct change *c)
         c->outcome.last = c->head.last;
     }
     trim_do(c);
+    hide_do(c);
     forget_do(c);
     forget_producers_do(c);
     if (c->txn->cold_kind != TXN_COLD_NONE) cold_do(c);

@@ -121,6 +121,7 @@ static bool stream_give(struct changed_job *job, const struct row *row, struct s
         job->err = ERR_CORRUPT;
         return false;
     }
+    head = stream_head_shown(head);
     buf_slice(&job->out, stream);
     if (job->changed->whole)
         buf_slice(&job->out, row->value);

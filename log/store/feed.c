@@ -145,6 +145,7 @@ static int scan_stream(struct scan *scan, seq_t until)
     const struct store_query *page = &scan->page;
     if (!head_row_get(scan->merge.row.value, &head)) return ERR_CORRUPT;
     if (head.cold_ever) return ERR_INVAL;
+    head = stream_head_shown(head);
     if (scan->copy != NULL) (void)memtable_put(scan->copy, &scan->merge.row, NULL);
     if (scan->place.seq + 1 < head.first) {
         bool missed = page->from > 0 ? head.trimmed > page->from : trimmed_during_pass(scan);

@@ -470,7 +470,8 @@ static void heads_give(struct store_heads *heads, const struct heads_slot *slots
     for (unsigned i = 0; i < heads->streams_count; i++) {
         if (slots[i].head.version == 0 || slots[i].head.index <= heads->since) continue;
         buf_varint(&heads->out, i);
-        stream_head_encode(&slots[i].head, &heads->out);
+        const struct stream_head head = stream_head_shown(slots[i].head);
+        stream_head_encode(&head, &heads->out);
         heads->hits_count++;
     }
 }

@@ -59,6 +59,11 @@ int query_head(struct reading *reading, struct slice stream, struct stream_head 
     return head_row_get(row.value, out) ? 0 : ERR_CORRUPT;
 }
 
+static struct stream_head head_for(const struct store_query *ask, struct stream_head head)
+{
+    return ask->with_hidden || ask->kind == STORE_PIECES ? head : stream_head_shown(head);
+}
+
 /* ---- records ---- */
 
 /* Encoded records of a piece, in order of seq. */
@@ -517,6 +522,7 @@ static int answer(struct reading *reading, struct store_query *ask)
     ask->rows_count = 0;
     ask->more = false;
     int err = query_head(reading, ask->stream, &ask->head);
+    ask->head = head_for(ask, ask->head);
     if (err == 0 && ask->kind == STORE_PRODUCER) err = answer_producer(reading, ask);
     if (err == 0 && ask->head.version == 0) err = ERR_NO_STREAM;
     if (err == 0) err = checks_answer(reading, ask);
@@ -708,7 +714,7 @@ bool query_copy(const struct memtable *active, const struct store_query *ask, un
         copy_row(active, ask->stream, ROW_TAG, ask->prefix, copy);
     if (ask->kind == STORE_PRODUCER && ask->prefix.len != 0)
         copy_row(active, ask->stream, ROW_PRODUCER, ask->prefix, copy);
-    struct stream_head head = copied_head(copy, ask->stream);
+    struct stream_head head = head_for(ask, copied_head(copy, ask->stream));
     if (head.version == 0) return true;
     if (!cold_copy(active, ask, &head, pace, copy)) return false;
     if (ask->kind == STORE_RECORDS) return copy_records(active, ask, &head, pace == UINT_MAX, copy);

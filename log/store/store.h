@@ -210,6 +210,8 @@ struct store_query {
      * RECORD_COLD, RECORD_ERASED, RECORD_COUNTED and RECORD_DEPENDENT. No other kind of query, and
      * no check, ever needs the bucket. */
     bool hot_only;
+    /* Treat hidden records (txn.hide) like all others, also in `head`. STORE_PIECES always does. */
+    bool with_hidden;
 
     /* Optional filters. */
     /* STORE_ABOUT: return only the latest dependent of each kind up to seq `to` (0: any). It stops
@@ -255,7 +257,8 @@ struct store_changed {
     index_t since;
     struct slice after;   /* Copied. Empty: from the first. */
     uint32_t limit_count; /* At most this many; not 0. */
-    bool whole;           /* Return each head as a slice for head_row_get, with its cold fields.
+    bool whole;           /* Return each head as a slice for head_row_get, with its cold fields
+                             and its hidden records.
                              Moving records then counts as a change. */
     struct buf out;       /* Slice, stream_head_encode. Caller frees. */
     uint32_t count;

@@ -133,7 +133,7 @@ static struct slice reader_rest(struct reader *r)
 
 void head_row_put(struct buf *out, const struct stream_head *head)
 {
-    bool indexes = head->trimmed > 0 || head->producers_forgotten > 0;
+    bool indexes = head->trimmed > 0 || head->producers_forgotten > 0 || head->shown > 0;
     stream_head_encode(head, out);
     if (head->forgotten > 0 || head->cold_ever || indexes) buf_varint(out, head->forgotten);
     if (!head->cold_ever && !indexes) return;
@@ -143,6 +143,7 @@ void head_row_put(struct buf *out, const struct stream_head *head)
     buf_varint(out, head->cold_ever);
     buf_varint(out, head->trimmed);
     buf_varint(out, head->producers_forgotten);
+    if (head->shown > 0) buf_varint(out, head->shown);
 }
 
 bool head_row_get(struct slice value, struct stream_head *out)
@@ -159,7 +160,9 @@ bool head_row_get(struct slice value, struct stream_head *out)
     out->cold_ever = read_bounded(&r, 1) != 0;
     out->trimmed = read_varint(&r);
     out->producers_forgotten = read_varint(&r);
-    return reader_done(&r) && (out->trimmed > 0 || out->producers_forgotten > 0);
+    if (reader_done(&r)) return out->trimmed > 0 || out->producers_forgotten > 0;
+    out->shown = read_varint(&r);
+    return reader_done(&r) && out->shown > out->first;
 }
 
 bool attribute_row_forgotten(struct slice value, uint64_t forgotten)

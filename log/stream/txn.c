@@ -33,13 +33,15 @@ enum {
     OPTION_IF_CURRENT = 4,  /* Some advances have TXN_ADVANCE_IF_CURRENT. */
     OPTION_HASHED_TAGS = 8, /* Some records have more than RECORD_TAGS_MAX tags. */
     OPTION_REQUEST = 16,
-    OPTIONS_ALL = 31,
+    OPTION_HIDE = 32,
+    OPTIONS_ALL = 63,
 };
 
 static uint8_t options_of(const struct txn *txn)
 {
     int options = (txn->keep_digest ? OPTION_KEEP_DIGEST : 0) | (txn->packed ? OPTION_PACKED : 0);
     if (txn->request.len > 0) options |= OPTION_REQUEST;
+    if (txn->hide != 0) options |= OPTION_HIDE;
     for (unsigned i = 0; i < txn->advances_count; i++)
         if (txn->advances[i].flags & TXN_ADVANCE_IF_CURRENT) options |= OPTION_IF_CURRENT;
     for (unsigned i = 0; i < txn->records_count; i++)
@@ -259,6 +261,7 @@ int txn_encode(const struct txn *txn, struct buf *out)
         buf_u8(out, options_of(txn));
         buf_varint(out, txn->keys.count);
         buf_put(out, txn->request.data, txn->request.len);
+        if (txn->hide != 0) buf_varint(out, txn->hide);
     }
     if (numbers & TXN_BOUNDS) buf_varint(out, txn->dependents_max);
     if (txn->cold_kind != TXN_COLD_NONE) {
@@ -369,6 +372,7 @@ static uint64_t bounds_decode(struct reader *r, struct txn *txn)
         txn->packed = (options & OPTION_PACKED) != 0;
         txn->keys.count = (unsigned)read_bounded(r, TXN_PARTS_MAX);
         if (options & OPTION_REQUEST) txn->request = read_bytes(r, REQUEST_BYTES);
+        if (options & OPTION_HIDE) txn->hide = read_varint(r);
         if (options == 0 && !is_extended(txn)) r->failed = true;
         dependents_max = read_varint(r);
     }

@@ -36,7 +36,17 @@ struct stream_head {
     /* Not part of stream_head_encode. */
     index_t trimmed;             /* The entry that wrote record first - 1, or 0 if unknown. */
     index_t producers_forgotten; /* Producers that were last used up to this entry are gone. */
+    seq_t shown;                 /* The records below this one are hidden; 0: none is. */
 };
+
+/* The head as it would be if the hidden records had been trimmed. Most readers see this one. */
+static inline struct stream_head stream_head_shown(struct stream_head head)
+{
+    if (head.shown == 0) return head;
+    head.first = head.shown;
+    if (head.first > head.cold) head.cold = 0;
+    return head;
+}
 
 enum txn_check_kind {
     TXN_IF_PRESENT = 1,   /* Attribute key is there. */
@@ -114,6 +124,8 @@ struct txn_record {
  * ordinal, u64 each, and its chain, unless that record was in the bucket. Written by the state
  * machine; no one else should. */
 #define TXN_TRIMMED "keep_before"
+/* The same seq and ordinal for the last hidden record, or zeros once all are shown again. */
+#define TXN_HIDDEN "keep_hidden"
 
 /* A transaction that moves records. It has no producer and no other parts, and
  * changes neither the stream's version nor the index and time in its head. It is ERR_REJECTED if it
@@ -151,8 +163,15 @@ struct txn {
     /* If this is not 0, it replaces ERASE_DEPENDENTS_MAX: a dependent record is rejected if its
      * target has this many of the same kind, or DEPENDENTS_MAX in all. */
     uint32_t dependents_max;
-    seq_t trim; /* Retention: records below it go, once the rest is done; 0: none do. Above last + 1
-                   it counts as that, and the first record never moves back. */
+    /* Retention, once the rest is done. For both, 0 changes nothing, and a seq above last + 1
+     * counts as that. */
+    struct {
+        seq_t trim; /* Records below it go. The first record never moves back. */
+        /* Hide the records below it, and show all others again. It needs LEVEL_UNDELETE. Hidden
+         * records count as trimmed for queries that are not `with_hidden`, and for
+         * TXN_IF_NOT_ERASED unless the transaction erases them. */
+        seq_t hide;
+    };
     /* Attributes that were last set or dropped at this version or before are gone, once the rest is
      * done; 0: none are. Keys and values leave the disks as erased payloads do. What shall stay is
      * set anew before: subscribers are told nothing, and those from before that version get

@@ -24,6 +24,7 @@ static bool is_above_level(struct client *client, const struct txn *txn)
     for (unsigned i = 0; i < txn->sets_count; i++)
         if (txn->sets[i].flags == TXN_SET_STAMPED && client_level(client) < LEVEL_UNDELETE)
             return true;
+    if (txn->hide != 0 && client_level(client) < LEVEL_UNDELETE) return true;
     return txn->request.len > 0 && client_level(client) < LEVEL_REQUESTS;
 }
 

@@ -43,6 +43,7 @@ static void query_start(struct mover *mover, struct store_query query)
 {
     if (query.stream.len == 0) query.stream = cursor_stream(mover);
     query.limit_bytes = COLD_PIECE_BYTES_MAX;
+    query.with_hidden = true;
     query.rows = mover->scan.query.rows;
     query.rows.len = 0;
     mover->scan.query = query;

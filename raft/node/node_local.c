@@ -116,6 +116,7 @@ static int open_store(struct node *node, const struct store_config *store, struc
         .log_bytes = node->config.memory_bytes / NODE_LOGS_SHARE / (count > 0 ? count : 1),
         .unwritten_bytes = node->config.memory_bytes / NODE_UNWRITTEN_SHARE,
         .times = &node->member.clock.times,
+        .level = &node->identity.level,
         .diag = node->diag,
         .election_log = &node->election_log,
         .bulk_window = &node->local.bulk_window,

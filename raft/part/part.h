@@ -167,6 +167,7 @@ struct part_config {
     size_t log_bytes;          /* The gate's budget for its log in memory, until part_share. */
     size_t unwritten_bytes;    /* What may wait for the node's disk, of all partitions. */
     struct time_limits *times; /* Borrowed. Shared by all partitions. */
+    const unsigned *level;     /* Borrowed. The cluster level. */
     struct diag *diag;         /* Borrowed. */
     struct election_log *election_log; /* Borrowed. */
     struct window *bulk_window;        /* Borrowed. For the files of all partitions. */

@@ -17,13 +17,19 @@
  * stream, oldest first, so every record is read once for it. The oldest piece goes when the others
  * are enough: at least KEEP_BYTES stay, and at most 1/PIECES more.
  *
+ * Undo: while a shortened policy can be undone, a look finds two boundaries. It hides what the
+ * policy does not keep, and trims only what none of the earlier ones keeps. The first boundary also
+ * moves back, so a longer policy shows the records again.
+ *
  * Failure: what goes wrong ends the look; the next one begins anew. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "log/base/bytes.h"
+#include "log/base/level.h"
 #include "log/base/pack.h"
 #include "log/stream/piece.h"
+#include "log/stream/row.h"
 #include "raft/part/keep.h"
 #include "raft/part/part_impl.h"
 
@@ -54,16 +60,26 @@ struct piece {
     uint64_t bytes;
 };
 
+/* A policy's limits, and the first record that it keeps. */
+struct bound {
+    uint64_t ms, bytes; /* 0: no limit. */
+    uint64_t cutoff_ms; /* It keeps no older records; 0: age does not count. */
+    seq_t first;
+};
+
 /* The stream that is looked at. */
 struct look {
     struct buf stream;
-    uint64_t ms, bytes;                 /* The policy; 0: none. */
-    uint64_t ms_version, bytes_version; /* Of the attributes, to be checked. */
-    uint64_t rule_ms;                   /* Of the sweep's look; else 0. */
-    bool outdated;                      /* Rules have changed since it began. */
-    seq_t trim;
-    uint64_t cutoff_ms; /* Older records are trimmed. */
-    bool may_wait;      /* Its queries may wait for the bucket. */
+    struct stream_head head; /* When the policy was read. */
+    struct bound hide, trim;
+    struct bound *aging; /* The one whose age limit is being searched for. */
+    uint64_t ms_version, bytes_version, hold_version, undo_version; /* To be checked. */
+    bool by_rule;                                                   /* The rules apply to it. */
+    bool outdated;  /* Rules have changed since it began. */
+    bool hides;     /* Records are hidden, or may have to be. */
+    bool suspended; /* By a hold or a pause: hidden records may return, but no others go. */
+    bool partial;   /* The policy may keep less than was found, so no hidden records return. */
+    bool may_wait;  /* Its queries may wait for the bucket. */
     struct piece pieces[PIECES_MAX];
     unsigned pieces_count;
     uint64_t counted_bytes; /* Since KEEP_SIZES was written. */
@@ -71,7 +87,7 @@ struct look {
 
 /* Over the streams that rules are about. */
 struct sweep {
-    struct buf rules;          /* Of each a slice, its prefix, and a varint, its ms. */
+    struct buf rules;          /* The attributes, as item_encode gives them. Empty: unknown. */
     struct store_changed page; /* Of all streams. */
     struct reader found;       /* Of page.out: those not looked at yet. */
     bool on, listing;
@@ -126,6 +142,7 @@ static void sweep_end(struct part_keep *keep)
 {
     keep->sweep.on = false;
     keep->sweep.next_ms = 0;
+    keep->sweep.rules.len = 0;
     keep->look.outdated = true;
 }
 
@@ -155,7 +172,7 @@ void keep_applied(struct part_keep *keep, const struct applied_txn *applied)
         if (slice_starts(txn->sets[i].key, KEEP_HOT)) cold_rules_note(keep, txn->stream);
         if (rule || slice_equal(txn->sets[i].key, slice_str(KEEP_MS)) ||
             slice_equal(txn->sets[i].key, slice_str(KEEP_BYTES)) ||
-            slice_is(txn->sets[i].key, KEEP_HOLD))
+            slice_is(txn->sets[i].key, KEEP_HOLD) || slice_is(txn->sets[i].key, KEEP_UNDO))
             slot_take(keep, txn->stream)->changed = true;
     }
 }
@@ -170,7 +187,7 @@ static void look_end(struct part_keep *keep)
 /* Nothing new begins once this node does not lead, nor by a rule that has changed. */
 static bool look_over(struct part_keep *keep, int err)
 {
-    if (keep->look.rule_ms != 0 && keep->look.outdated) err = ERR_CANCELED;
+    if (keep->look.by_rule && keep->look.outdated) err = ERR_CANCELED;
     if (err == 0 && !keep->part->ended && part_leads(keep->part)) return false;
     look_end(keep);
     return true;
@@ -186,6 +203,7 @@ static void look_ask(struct part_keep *keep, enum store_query_kind kind, uint64_
                                        .limit_count = limit,
                                        .limit_bytes = PAGE_BYTES,
                                        .hot_only = !keep->look.may_wait,
+                                       .with_hidden = true,
                                        .rows = rows,
                                        .done = done};
     if (kind == STORE_ATTRIBUTES) keep->query.prefix = slice_str(KEEP_PREFIX);
@@ -202,7 +220,9 @@ static bool bucket_failed(struct part_keep *keep, int err)
 {
     if (err == ERR_COLD && keep->look.may_wait)
         keep->hot_only_until_ms = env_now_ms(keep->part->env) + BUCKET_PAUSE_MS;
-    return err == ERR_COLD || err == ERR_COLD_LOST;
+    bool failed = err == ERR_COLD || err == ERR_COLD_LOST;
+    keep->look.partial |= failed;
+    return failed;
 }
 
 static void txn_done(struct part_txn *txn, int err, const struct outcome *outcome,
@@ -214,21 +234,23 @@ static void txn_done(struct part_txn *txn, int err, const struct outcome *outcom
     look_end(CONTAINER_OF(txn, struct part_keep, txn));
 }
 
-static void look_write(struct part_keep *keep)
+static void look_write(struct part_keep *keep, seq_t hide)
 {
     const struct look *look = &keep->look;
     struct buf sizes = {0}, bytes = {0};
     struct txn_check checks[] = {
         {.kind = TXN_IF_VERSION, .key = slice_str(KEEP_MS), .number = look->ms_version},
         {.kind = TXN_IF_VERSION, .key = slice_str(KEEP_BYTES), .number = look->bytes_version},
-        {.kind = TXN_IF_ABSENT, .key = slice_str(KEEP_HOLD)}};
+        {.kind = TXN_IF_VERSION, .key = slice_str(KEEP_HOLD), .number = look->hold_version},
+        {.kind = TXN_IF_VERSION, .key = slice_str(KEEP_UNDO), .number = look->undo_version}};
     for (unsigned i = 0; i < look->pieces_count; i++) {
         buf_varint(&sizes, look->pieces[i].last);
         buf_varint(&sizes, look->pieces[i].bytes);
     }
     struct txn_set set = {.key = slice_str(KEEP_SIZES), .value = buf_bytes(&sizes)};
     struct txn txn = {.stream = buf_bytes(&look->stream),
-                      .trim = look->trim,
+                      .trim = look->trim.first,
+                      .hide = hide,
                       .checks = checks,
                       .checks_count = ARRAY_COUNT(checks),
                       .sets = &set,
@@ -240,16 +262,28 @@ static void look_write(struct part_keep *keep)
     buf_free(&bytes);
 }
 
+/* Return the txn.hide that this look needs, or 0. */
+static seq_t hide_target(const struct part_keep *keep)
+{
+    const struct look *look = &keep->look;
+    const struct stream_head *head = &look->head;
+    seq_t now = stream_head_shown(*head).first;
+    seq_t wanted = look->hide.first > head->first ? look->hide.first : head->first;
+    if (!look->hides || wanted == now || *keep->part->config.level < LEVEL_UNDELETE) return 0;
+    return (wanted > now ? look->suspended : look->partial) ? 0 : wanted;
+}
+
 /* All that has to be known is. */
 static void look_judge(struct part_keep *keep)
 {
     struct look *look = &keep->look;
-    uint64_t enough = look->bytes / PIECES < COUNT_BYTES ? look->bytes / PIECES : COUNT_BYTES;
-    bool trims = look->trim > keep->query.head.first;
-    if (!trims && (look->counted_bytes == 0 || look->counted_bytes < enough))
+    uint64_t piece = look->hide.bytes / PIECES, enough = piece < COUNT_BYTES ? piece : COUNT_BYTES;
+    seq_t hide = hide_target(keep);
+    bool trims = look->trim.first > keep->query.head.first;
+    if (!trims && hide == 0 && (look->counted_bytes == 0 || look->counted_bytes < enough))
         look_end(keep);
     else
-        look_write(keep);
+        look_write(keep, hide);
 }
 
 /* ---- bytes ---- */
@@ -257,8 +291,8 @@ static void look_judge(struct part_keep *keep)
 static void piece_add(struct look *look, seq_t seq, uint64_t bytes)
 {
     struct piece *pieces = look->pieces;
-    bool fresh =
-        look->pieces_count == 0 || pieces[look->pieces_count - 1].bytes >= look->bytes / PIECES;
+    bool fresh = look->pieces_count == 0 ||
+                 pieces[look->pieces_count - 1].bytes >= look->hide.bytes / PIECES;
     if (fresh && look->pieces_count == PIECES_MAX) { /* The oldest two become one. */
         pieces[1].bytes += pieces[0].bytes;
         memmove(pieces, pieces + 1, --look->pieces_count * sizeof(pieces[0]));
@@ -269,18 +303,30 @@ static void piece_add(struct look *look, seq_t seq, uint64_t bytes)
     look->counted_bytes += bytes;
 }
 
-/* Let go of the oldest pieces that are not needed. */
-static void pieces_drop(struct look *look)
+static void bound_raise(struct bound *bound, seq_t first)
+{
+    if (bound->first < first) bound->first = first;
+}
+
+/* Move the bound past the oldest pieces that it does not need, and return their number. */
+static unsigned pieces_pass(const struct look *look, struct bound *bound)
 {
     uint64_t total = 0;
     unsigned gone = 0;
     for (unsigned i = 0; i < look->pieces_count; i++)
         total += look->pieces[i].bytes;
-    while (gone < look->pieces_count && total - look->pieces[gone].bytes >= look->bytes) {
+    while (bound->bytes != 0 && gone < look->pieces_count &&
+           total - look->pieces[gone].bytes >= bound->bytes) {
         total -= look->pieces[gone].bytes;
-        if (look->trim <= look->pieces[gone].last) look->trim = look->pieces[gone].last + 1;
-        gone++;
+        bound_raise(bound, look->pieces[gone++].last + 1);
     }
+    return gone;
+}
+
+static void pieces_drop(struct look *look)
+{
+    (void)pieces_pass(look, &look->hide);
+    unsigned gone = pieces_pass(look, &look->trim);
     look->pieces_count -= gone;
     memmove(look->pieces, look->pieces + gone, look->pieces_count * sizeof(look->pieces[0]));
 }
@@ -309,6 +355,7 @@ static void count_done(struct store_query *query, int err)
         return;
     }
     if (query->more) slot_take(keep, buf_bytes(&keep->look.stream))->changed = true; /* At once. */
+    keep->look.partial |= query->more;
     look_judge(keep);
 }
 
@@ -316,7 +363,7 @@ static void count_ask(struct part_keep *keep)
 {
     const struct look *look = &keep->look;
     seq_t counted = look->pieces_count == 0 ? 0 : look->pieces[look->pieces_count - 1].last;
-    if (counted + 1 < look->trim) counted = look->trim - 1;
+    if (counted + 1 < look->trim.first) counted = look->trim.first - 1;
     if (counted < keep->query.head.first) counted = 0;
     look_allow_wait(keep);
     look_ask(keep, STORE_RECORDS, counted == 0 ? 0 : counted + 1, PAGE_RECORDS, count_done);
@@ -324,9 +371,16 @@ static void count_ask(struct part_keep *keep)
 
 /* ---- age ---- */
 
+static void age_ask(struct part_keep *keep, struct bound *bound);
+
 static void age_known(struct part_keep *keep)
 {
-    if (keep->look.bytes != 0)
+    struct look *look = &keep->look;
+    if (look->aging == NULL && look->hide.cutoff_ms != 0)
+        age_ask(keep, &look->hide);
+    else if (look->aging != &look->trim && look->trim.cutoff_ms != 0)
+        age_ask(keep, &look->trim);
+    else if (look->hide.bytes != 0)
         count_ask(keep);
     else
         look_judge(keep);
@@ -339,7 +393,7 @@ static void age_done(struct store_query *query, int err)
     struct record_view record = {.seq = err == 0 ? query->head.last + 1 : 0};
     if (look_over(keep, bucket_failed(keep, err) ? 0 : err)) return;
     if (err == 0 && query->rows_count > 0) record_decode(&r, &record);
-    if (keep->look.trim < record.seq) keep->look.trim = record.seq;
+    bound_raise(keep->look.aging, record.seq);
     age_known(keep);
 }
 
@@ -348,31 +402,31 @@ static void age_done(struct store_query *query, int err)
 static void cold_age_done(struct store_query *query, int err)
 {
     struct part_keep *keep = CONTAINER_OF(query, struct part_keep, query);
-    struct look *look = &keep->look;
+    struct bound *bound = keep->look.aging;
     struct cold_piece piece = {0};
     if (look_over(keep, err)) return;
     for (struct reader r = reader_of(buf_bytes(&query->rows)); reader_left(&r) > 0;) {
         cold_piece_decode(&r, &piece);
-        if (r.failed || piece.last_ms >= (int64_t)look->cutoff_ms) break;
-        if (look->trim <= piece.last) look->trim = piece.last + 1;
+        if (r.failed || piece.last_ms >= (int64_t)bound->cutoff_ms) break;
+        bound_raise(bound, piece.last + 1);
     }
-    if (query->more && piece.last_ms < (int64_t)look->cutoff_ms) {
+    if (query->more && piece.last_ms < (int64_t)bound->cutoff_ms) {
         look_ask(keep, STORE_PIECES, piece.last + 1, PAGE_RECORDS, cold_age_done);
-    } else if (piece.first_ms < (int64_t)look->cutoff_ms) {
+    } else if (piece.first_ms < (int64_t)bound->cutoff_ms) {
         look_allow_wait(keep);
-        look_ask(keep, STORE_RECORDS_AT, look->cutoff_ms, 1, age_done);
+        look_ask(keep, STORE_RECORDS_AT, bound->cutoff_ms, 1, age_done);
     } else {
         age_known(keep);
     }
 }
 
-static void age_ask(struct part_keep *keep, uint64_t cutoff_ms)
+static void age_ask(struct part_keep *keep, struct bound *bound)
 {
-    keep->look.cutoff_ms = cutoff_ms;
+    keep->look.aging = bound;
     if (cold_has(&keep->query.head, keep->query.head.cold))
         look_ask(keep, STORE_PIECES, 0, 1, cold_age_done); /* Mostly, the first one decides. */
     else
-        look_ask(keep, STORE_RECORDS_AT, cutoff_ms, 1, age_done);
+        look_ask(keep, STORE_RECORDS_AT, bound->cutoff_ms, 1, age_done);
 }
 
 /* Wrong clocks may have moved the time of entries by years. */
@@ -396,8 +450,8 @@ static void page_ask(struct part_keep *keep, struct slice after)
 {
     struct sweep *sweep = &keep->sweep;
     struct buf before = sweep->page.out; /* after may lie in it. */
-    sweep->page =
-        (struct store_changed){.after = after, .limit_count = WALK_STREAMS, .done = page_done};
+    sweep->page = (struct store_changed){
+        .after = after, .limit_count = WALK_STREAMS, .whole = true, .done = page_done};
     sweep->listing = true;
     store_changed(keep->part->store, &sweep->page);
     buf_free(&before);
@@ -412,17 +466,25 @@ static void rules_read(struct part_keep *keep, struct slice rows)
     sweep->rules.len = 0;
     for (struct reader r = reader_of(rows); reader_left(&r) > 0 && !r.failed;) {
         struct item_view item;
-        size_t skip = strlen(KEEP_RULE);
         item_decode(&r, &item);
-        if (r.failed || !begins(item.key, slice_str(KEEP_RULE))) continue;
-        buf_slice(&sweep->rules,
-                  (struct slice){(const char *)item.key.data + skip, item.key.len - skip});
-        buf_varint(&sweep->rules, keep_number(item.value));
+        if (!r.failed && slice_starts(item.key, KEEP_RULE)) item_encode(&item, &sweep->rules);
     }
     if (sweep->rules.len == 0) return;
     sweep->next_ms = now_ms + SWEEP_MS;
     sweep->on = true;
     page_ask(keep, (struct slice){NULL, 0});
+}
+
+/* Find the value of the attribute <kind><prefix> that is about the stream. Empty: there is none. */
+static struct slice rule_of(const struct sweep *sweep, const char *kind, struct slice stream)
+{
+    for (struct reader r = reader_of(buf_bytes(&sweep->rules)); reader_left(&r) > 0;) {
+        struct item_view item;
+        item_decode(&r, &item);
+        if (slice_starts(item.key, kind) && begins(stream, slice_from(item.key, strlen(kind))))
+            return item.value;
+    }
+    return (struct slice){NULL, 0};
 }
 
 /* ---- the policy ---- */
@@ -438,25 +500,84 @@ static void pieces_read(struct look *look, struct slice value)
     if (r.failed) look->pieces_count = 0;
 }
 
+/* Widen the limits for trimming to the earlier ones that have not lapsed. A rule's list says
+ * nothing about sizes. */
+static void undo_read(struct look *look, struct slice list, bool of_rule, uint64_t now_ms)
+{
+    struct reader r = reader_of(list);
+    for (struct keep_undo undo; keep_undo_next(&r, now_ms, &undo);) {
+        look->hides = true;
+        look->trim.ms = keep_longer(look->trim.ms, undo.ms);
+        if (!of_rule) look->trim.bytes = keep_longer(look->trim.bytes, undo.bytes);
+    }
+}
+
+static void bound_begin(const struct part_keep *keep, struct bound *bound, struct slice times,
+                        uint64_t now_ms)
+{
+    if (bound->ms == 0 || bound->ms >= now_ms) return;
+    bound->first = keep_time_first(times, now_ms - bound->ms);
+    bound->cutoff_ms = (uint64_t)backdated_cutoff(keep->part->config.times->backdated,
+                                                  (int64_t)(now_ms - bound->ms));
+}
+
+/* While expiry is paused, now_ms is 0. A size limit needs no clock, so it still applies. Hiding
+ * destroys nothing, so it then goes by the clocks. */
+static void bounds_begin(struct part_keep *keep, struct slice undo, struct slice times,
+                         uint64_t now_ms)
+{
+    struct look *look = &keep->look;
+    struct slice stream = buf_bytes(&look->stream), rule_undo = {NULL, 0};
+    look->head = keep->query.head;
+    look->hides = look->head.shown != 0;
+    /* An undo should not have to wait for the sweep. */
+    look->by_rule |= look->hides || undo.len > 0;
+    if (look->by_rule && look->ms_version == 0) {
+        struct slice rule = rule_of(&keep->sweep, KEEP_RULE, stream);
+        look->partial = rule.len == 0;
+        look->hide.ms = keep_number(rule);
+        rule_undo = rule_of(&keep->sweep, KEEP_RULE_UNDO, stream);
+    }
+    look->by_rule &= look->ms_version == 0;
+    look->trim = look->hide;
+    if (look->suspended) {
+        look->trim = (struct bound){0};
+        if (!look->hides) look->hide = look->trim;
+    } else {
+        undo_read(look, undo, false, now_ms);
+        undo_read(look, rule_undo, true, now_ms);
+    }
+    bound_begin(keep, &look->trim, times, now_ms);
+    if (look->hides)
+        bound_begin(keep, &look->hide, times,
+                    now_ms != 0 ? now_ms : (uint64_t)clock_now(keep->part));
+}
+
 static void policy_done(struct store_query *query, int err)
 {
     struct part_keep *keep = CONTAINER_OF(query, struct part_keep, query);
     struct look *look = &keep->look;
     struct reader r = reader_of(buf_bytes(&query->rows));
-    struct slice times = {NULL, 0};
-    bool held = false;
+    struct slice times = {NULL, 0}, undo = {NULL, 0};
     if (look_over(keep, err)) return;
+    uint64_t now_ms = (uint64_t)age_now(keep);
     while (reader_left(&r) > 0 && !r.failed) {
         struct item_view item;
         item_decode(&r, &item);
         if (slice_equal(item.key, slice_str(KEEP_MS))) {
-            look->ms = keep_number(item.value);
+            look->hide.ms = keep_number(item.value);
             look->ms_version = item.version;
         } else if (slice_equal(item.key, slice_str(KEEP_BYTES))) {
-            look->bytes = keep_number(item.value);
+            look->hide.bytes = keep_number(item.value);
             look->bytes_version = item.version;
         } else if (slice_is(item.key, KEEP_HOLD)) {
-            held = true;
+            look->suspended = true;
+            look->hold_version = item.version;
+        } else if (slice_is(item.key, KEEP_PAUSE)) {
+            look->suspended |= keep_number(item.value) > now_ms;
+        } else if (slice_is(item.key, KEEP_UNDO)) {
+            undo = item.value;
+            look->undo_version = item.version;
         } else if (slice_equal(item.key, slice_str(KEEP_SIZES))) {
             pieces_read(look, item.value);
         } else if (slice_equal(item.key, slice_str(KEEP_TIMES))) {
@@ -465,20 +586,9 @@ static void policy_done(struct store_query *query, int err)
             cold_rules_note(keep, buf_bytes(&look->stream));
         }
     }
-    if (look->ms_version == 0) look->ms = look->rule_ms;
+    bounds_begin(keep, undo, times, now_ms);
     rules_read(keep, buf_bytes(&query->rows));
-    int64_t now_ms = age_now(keep);
-    if (held) look->ms = look->bytes = 0;
-    /* While expiry is paused, now_ms is 0. A size limit needs no clock, so it still applies. */
-    bool ages = look->ms != 0 && look->ms < (uint64_t)now_ms;
-    if (ages) look->trim = keep_time_first(times, (uint64_t)now_ms - look->ms);
-    if (ages)
-        age_ask(keep, (uint64_t)backdated_cutoff(keep->part->config.times->backdated,
-                                                 now_ms - (int64_t)look->ms));
-    else if (look->bytes != 0)
-        count_ask(keep);
-    else
-        look_end(keep);
+    age_known(keep);
 }
 
 static void look_begin(struct part_keep *keep, struct slice stream)
@@ -493,30 +603,23 @@ static void look_begin(struct part_keep *keep, struct slice stream)
 
 /* ---- the sweep ---- */
 
-/* 0: no rule is about this stream. */
-static uint64_t rule_of(const struct sweep *sweep, struct slice stream)
-{
-    for (struct reader r = reader_of(buf_bytes(&sweep->rules)); reader_left(&r) > 0;) {
-        struct slice prefix = read_slice(&r, KEY_BYTES_MAX);
-        uint64_t ms = read_varint(&r);
-        if (begins(stream, prefix)) return ms;
-    }
-    return 0;
-}
-
-/* One step: a look at the next stream that has a rule and records, or the next page. */
+/* One step: a look at the next stream that has hidden records, or a rule and records; or the next
+ * page. */
 static void sweep_tick(struct part_keep *keep)
 {
     struct sweep *sweep = &keep->sweep;
     if (sweep->on && !part_leads(keep->part)) sweep_end(keep);
+    if (!part_leads(keep->part)) sweep->rules.len = 0; /* An install may change them unnoticed. */
     while (sweep->on && !sweep->listing && !keep->looking) {
         struct stream_head head;
         struct slice stream = read_slice(&sweep->found, STREAM_NAME_BYTES_MAX);
-        stream_head_decode(&sweep->found, &head);
-        sweep->on = !sweep->found.failed; /* Behind the last page. */
-        uint64_t ms = sweep->on && head.first <= head.last ? rule_of(sweep, stream) : 0;
-        if (ms != 0) look_begin(keep, stream);
-        keep->look.rule_ms = ms;
+        /* This fails after the last page. */
+        sweep->on = head_row_get(read_slice(&sweep->found, HEAD_BYTES_MAX), &head);
+        if (sweep->on && head.first <= head.last &&
+            (head.shown != 0 || keep_number(rule_of(sweep, KEEP_RULE, stream)) != 0)) {
+            look_begin(keep, stream);
+            keep->look.by_rule = true;
+        }
         if (sweep->on && reader_left(&sweep->found) == 0 && sweep->page.more)
             page_ask(keep, stream);
     }

@@ -101,6 +101,7 @@ static void changes_note(struct tails_stream *stream, const struct applied_txn *
     for (unsigned i = 0; i < txn->advances_count; i++)
         change_note(stream, 1, txn->advances[i].key);
     if (txn->trim != 0) change_note(stream, 0, slice_str(TXN_TRIMMED));
+    if (txn->hide != 0) change_note(stream, 0, slice_str(TXN_HIDDEN));
 }
 
 /* Where the changes after version `from` begin. */

@@ -11,6 +11,7 @@ enum {
     QUERY_NO_WAIT = 4,
     QUERY_LATEST_ONLY = 8,
     QUERY_FILTERED = 16, /* The query ends with limit_rows and skip_listed. */
+    QUERY_WITH_HIDDEN = 32,
     QUERY_FLAGS_OFFSET = 9,
 };
 
@@ -266,6 +267,7 @@ int wire_query_encode(const struct wire_query *m, struct buf *out)
     buf_u8(
         out,
         (uint8_t)((query->backwards ? QUERY_BACKWARDS : 0) |
+                  (query->with_hidden ? QUERY_WITH_HIDDEN : 0) |
                   (query->hot_only ? QUERY_HOT_ONLY : 0) | (m->no_wait ? QUERY_NO_WAIT : 0) |
                   (query->latest_only ? QUERY_LATEST_ONLY : 0) | (filtered ? QUERY_FILTERED : 0)));
     buf_slice(out, query->stream);
@@ -301,6 +303,7 @@ int wire_query_decode(struct slice body, struct wire_query *m)
     uint8_t flags = read_u8(&r);
     query->backwards = (flags & QUERY_BACKWARDS) != 0;
     query->hot_only = (flags & QUERY_HOT_ONLY) != 0;
+    query->with_hidden = (flags & QUERY_WITH_HIDDEN) != 0;
     query->latest_only = (flags & QUERY_LATEST_ONLY) != 0;
     m->no_wait = (flags & QUERY_NO_WAIT) != 0;
     query->stream = read_slice(&r, STREAM_NAME_BYTES_MAX);

@@ -580,9 +580,15 @@ target_link_options(timers_test PRIVATE LINKER:--wrap=client_query,--wrap=db_com
 virtual_test(hidden_groups_test parley_chat
   lib/browser.c
   lib/people.c
+  lib/receiver.c
   timing/hidden_groups_test.c
   timing/scene.c)
-target_link_options(hidden_groups_test PRIVATE LINKER:--wrap=db_expiry_ms)
+target_link_options(hidden_groups_test PRIVATE LINKER:--wrap=db_expiry_ms,--wrap=client_query)
+virtual_test(retention_week_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/retention_week_test.c
+  timing/scene.c)
 virtual_test(repeating_test parley_chat
   lib/browser.c
   lib/people.c

@@ -31,12 +31,12 @@ bool scan_next_readable(struct db_scan *scan, struct record_view *record, uint64
 {
     struct store_query *query = &scan->query;
     while (!scan_next_record(scan, record)) {
-        struct stream_head head;
+        struct store_query now = {STORE_HEAD, query->stream, .with_hidden = query->with_hidden};
         if (scan->err != ERR_COLD_LOST) return false;
-        scan->err = db_head(scan->task, query->stream, &head);
+        scan->err = db_query(scan->task, &now);
         if (scan->err != 0) return false;
-        if (query->from < head.first) query->from = head.first;
-        if (query->to == 0) query->to = head.last;
+        if (query->from < now.head.first) query->from = now.head.first;
+        if (query->to == 0) query->to = now.head.last;
         query->more = true;
         uint32_t left = (uint32_t)(cold_piece_last(query->from) + 1 - query->from);
         if (query->limit_count <= left) {

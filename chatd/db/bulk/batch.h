@@ -18,6 +18,13 @@ static inline struct db_scan *scan_records(struct task *task, struct slice strea
 {
     return db_scan(task, query_records(stream, 0, SCAN_PAGE_ROWS));
 }
+/* Like scan_records, but includes the records that a shortened retention policy has hidden. */
+static inline struct db_scan *scan_stored_records(struct task *task, struct slice stream)
+{
+    struct db_scan *scan = scan_records(task, stream);
+    scan->query.with_hidden = true;
+    return scan;
+}
 /* Like db_next_record, but skips records that retention removes during the scan, and ignores
  * records appended after the scan began. Retries a few times if the cold history bucket is down. */
 bool scan_next_record(struct db_scan *scan, struct record_view *record);

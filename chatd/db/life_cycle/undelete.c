@@ -39,6 +39,29 @@ int hidden_member_read(struct task *task, struct slice chat, struct slice user,
 
 /* ---- purging ---- */
 
+/* Listing a user as a former member drops their preferences for the chat. */
+int hidden_drop_preferences(struct task *task, struct slice chat)
+{
+    struct group_state state;
+    int err = group_state_read(task, chat, &state);
+    if (err != 0 || !state.deleted || state.hidden_until_ms != 0)
+        return err == ERR_NO_STREAM ? 0 : err;
+    struct db_scan *scan = scan_attributes(task, chat, TOMBSTONE_MEMBER);
+    struct list_entry *entries = task_alloc(task, JOINS_MAX * sizeof(*entries));
+    const struct task_block *mark = task_mark(task);
+    for (; err == 0; task_free_since(task, mark)) {
+        size_t count = 0;
+        for (struct item_view item; count < JOINS_MAX && db_next_item(scan, &item);)
+            entries[count++] =
+                (struct list_entry){task_copy(task, slice_from(item.key, strlen(TOMBSTONE_MEMBER))),
+                                    .listing = {false, state.last}};
+        if (count == 0) return scan->err;
+        lists_write(task->client, chat, entries, count, task_wake, task);
+        err = task_wait(task);
+    }
+    return err;
+}
+
 static int purge_if_due(struct task *task, struct slice chat, unsigned *count)
 {
     struct group_state state = {0};

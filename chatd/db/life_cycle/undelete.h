@@ -28,6 +28,9 @@ MUST_CHECK int group_undelete(struct task *task, struct group_state *state, stru
 /* Complete an undeletion. This may be repeated, and may run concurrently. */
 MUST_CHECK int group_finish_undeletion(struct task *task, struct slice chat, struct slice by);
 
+/* If the group is purged, drop the preferences that its members kept while it was hidden. */
+MUST_CHECK int hidden_drop_preferences(struct task *task, struct slice chat);
+
 /* Purge the hidden groups whose week is over, unless they are held, and count them. */
 MUST_CHECK int hidden_purge_due(struct task *task, unsigned *count);
 

@@ -223,6 +223,7 @@ export class Conversation {
             this.past.clear();
         } else {
             this.chat.forget(reply.first ?? 1);
+            this.reachBack(reply.first ?? 1);
         }
         this.fresh = false;
         if (this.chat.hole()) this.fillHole();
@@ -467,6 +468,13 @@ export class Conversation {
         if (this.fresh) return;
         chat.forget(Math.min(first, chat.last + 1));
         if (past.events[0]?.s < first) past.events = past.events.filter(({ s }) => s >= first);
+    }
+
+    /* The user can read from `first` on. That moves back if a retention policy is undone. */
+    reachBack(first) {
+        if (first >= this.chat.first) return;
+        this.chat.first = Math.max(1, first);
+        if (this.chat.events.length < PAGE) this.older();
     }
 
     trim() {
@@ -806,10 +814,7 @@ export class Conversation {
         this.infoAt = reply.head ?? last;
         for (const ev of this.chat.events) this.applyToGroup(ev); // Some may have overtaken the reply.
         // An admin has opened the history since this member joined.
-        if (this.info.settings.history === 'all' && reply.first < this.chat.first) {
-            this.chat.first = Math.max(1, reply.first);
-            if (this.chat.events.length < PAGE) this.older();
-        }
+        if (this.info.settings.history === 'all' && reply.first) this.reachBack(reply.first);
         this.outbox.floor(reply.n ?? 0);
         this.client.changed(this.c);
     }

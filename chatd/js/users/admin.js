@@ -85,7 +85,8 @@ export class Admin {
     /**
      * Returns periods in days, where 0 means forever.
      * @param {string} [c] - a group, whose own policy is `days`
-     * @returns {Promise<{groups: number, direct: number, days?: number, partial: boolean}>}
+     * @returns {Promise<{groups: number, direct: number, days?: number, partial: boolean}
+     *     & Partial<Record<'undo' | 'undo_groups' | 'undo_direct', {days?: number, until: number}>>>}
      */
     retention(c) {
         return this.client.session.request('retention', { c });

@@ -7,6 +7,7 @@ import {
     retentionChoices,
     retentionLoss,
     retentionText,
+    retentionUndo,
     retentionWarning,
 } from './console_parts.js';
 
@@ -16,13 +17,19 @@ import {
 
 const COUNT_MAX = 100; // The server counts members up to here.
 
-/** @param {Client} client @param {OpenGroup} channel */
-async function retentionDialog(client, { c, title }) {
-    const { groups, days } = await client.admin.retention(c);
+/** @param {App} app @param {OpenGroup} channel */
+async function retentionDialog(app, { c, title }) {
+    const { client } = app;
+    const { groups, days, undo } = await client.admin.retention(c);
     const inherited = t('Organization default ({period})', { period: retentionText(groups) });
     /** @type {[string, string][]} */
     const choices = [['', inherited], ...retentionChoices(days ?? 0)];
     let chosen = String(days ?? '');
+    const bringBack = attempt(app, async () => {
+        await client.admin.setRetention({ c }, undo?.days);
+        dialog.close();
+        toast(t('Saved.'));
+    });
     /** @param {() => void} draw */
     const fields = (draw) => {
         const limit = chosen === '' ? groups : Number(chosen);
@@ -35,7 +42,8 @@ async function retentionDialog(client, { c, title }) {
                 <span>${t('Keep messages')}</span>
                 ${select(t('Keep messages'), choices, chosen, choose)}
             </label>
-            <p class="quiet-text" role="status">${limit > 0 ? retentionWarning(limit) : ''}</p>`;
+            <p class="quiet-text" role="status">${limit > 0 ? retentionWarning(limit) : ''}</p>
+            ${retentionUndo(undo, bringBack)}`;
     };
     const save = async () => {
         const period = chosen === '' ? undefined : Number(chosen);
@@ -43,7 +51,12 @@ async function retentionDialog(client, { c, title }) {
         if (!loss || (await confirmDialog(loss, t('Delete'))))
             await client.admin.setRetention({ c }, period);
     };
-    formDialog(t('Message retention in {name}', { name: `#${title}` }), fields, t('Save'), save);
+    const dialog = formDialog(
+        t('Message retention in {name}', { name: `#${title}` }),
+        fields,
+        t('Save'),
+        save,
+    );
 }
 
 /** @param {Client} client @param {OpenGroup} channel */
@@ -123,7 +136,7 @@ export function channelsScreen(app) {
         return [
             {
                 label: t('Message retention'),
-                act: attempt(app, () => retentionDialog(client, channel)),
+                act: attempt(app, () => retentionDialog(app, channel)),
             },
             { label: t('Change owner'), act: () => ownerDialog(client, channel) },
             member && { label: t('Export chat\u2026'), act: () => exportChat(app, c) },

@@ -2,7 +2,7 @@
 
 import { chatLabel, copyField, form, hint, html, iconAction, isDirect } from './console_kit.js';
 import { live, nothing, offerCopy, Pager, repeat, searchBox, showDialog } from './console_kit.js';
-import { showMenu, t, tn, toast, whyNot } from './console_kit.js';
+import { dateAndTime, showMenu, t, tn, toast, whyNot } from './console_kit.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { App } from '../app/app.js' */
@@ -142,11 +142,29 @@ export const retentionWarning = (days) =>
  * @param {{kind: string} | {c: string}} target
  * @param {number} [days]
  */
-export async function retentionLoss({ session }, target, days) {
+export async function retentionLoss({ session, groups }, target, days) {
     const { events, partial } = await session.request('retention.count', { ...target, days });
     const n = `${events.toLocaleString()}${partial ? '+' : ''}`;
-    return events > 0 || partial ? t('Messages and events to delete now: {n}', { n }) : '';
+    if (events === 0 && !partial) return '';
+    return (await groups.canUndelete())
+        ? t('Messages and events to hide now, which you can bring back for 7 days: {n}', { n })
+        : t('Messages and events to delete now: {n}', { n });
 }
+
+/**
+ * Offers to undo the shortening of a policy.
+ * @param {{until: number} | undefined} undo
+ * @param {() => unknown} act
+ */
+export const retentionUndo = (undo, act) =>
+    undo
+        ? html`<span class="quiet-text">
+              ${t('Messages that the last change removed are kept until {date}.', {
+                  date: dateAndTime(undo.until),
+              })}
+              <button type="button" @click=${act}>${t('Undo')}</button>
+          </span>`
+        : nothing;
 
 /** @param {Client} client @param {string} c @param {string} [title] - if the server told it */
 export function placeName(client, c, title) {
@@ -180,4 +198,5 @@ export function formDialog(title, fields, yes, submit) {
             ? [hint(t('Copy this now. It is shown only once.')), secrets.map(secretField)]
             : form(fields(draw), yes, save),
     );
+    return dialog;
 }

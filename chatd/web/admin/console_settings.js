@@ -2,9 +2,11 @@
 
 import { busy, html, nothing, t, toast, confirmDialog } from './console_kit.js';
 import {
+    attempt,
     List,
     retentionChoices,
     retentionLoss,
+    retentionUndo,
     retentionWarning,
     select,
 } from './console_parts.js';
@@ -56,16 +58,28 @@ const settings = () => ({
  * @property {[string, string][]} choices
  * @property {string} stored
  * @property {string} chosen - it is saved only on request, because arrow keys change a select
+ * @property {{days?: number, until: number}} [undo] - the policy from before a shortening
  */
 
 /** @param {App} app @returns {Promise<Setting[]>} */
 async function load({ client }) {
     const [values, days] = await Promise.all([client.admin.settings(), client.admin.retention()]);
     const retention = [
-        { key: 'groups', label: t('Retention in channels'), now: days.groups },
-        { key: 'direct', label: t('Retention in direct messages'), now: days.direct },
-    ].map(({ key, label, now }) => ({
+        {
+            key: 'groups',
+            label: t('Retention in channels'),
+            now: days.groups,
+            undo: days.undo_groups,
+        },
+        {
+            key: 'direct',
+            label: t('Retention in direct messages'),
+            now: days.direct,
+            undo: days.undo_direct,
+        },
+    ].map(({ key, label, now, undo }) => ({
         key,
+        undo,
         label,
         about: t('How long messages are kept before they are deleted.'),
         choices: retentionChoices(now),
@@ -82,6 +96,15 @@ async function load({ client }) {
     return [...others, ...retention];
 }
 
+/** @param {App['client']} client @param {Setting} setting @param {number} days */
+async function setRetention(client, setting, days) {
+    const kind = /** @type {'groups' | 'direct'} */ (setting.key);
+    await client.admin.setRetention({ kind }, days);
+    const undo = (await client.admin.retention())[`undo_${kind}`];
+    const stored = String(days);
+    Object.assign(setting, { undo, stored, chosen: stored, choices: retentionChoices(days) });
+}
+
 /** @param {App} app @param {Setting} setting */
 async function save({ client }, setting) {
     const { key, chosen } = setting;
@@ -90,7 +113,7 @@ async function save({ client }, setting) {
         const loss = days > 0 ? await retentionLoss(client, { kind: key }, days) : '';
         const question = `${retentionWarning(days)} ${loss}`.trim();
         if (days > 0 && !(await confirmDialog(question, t('Save')))) return;
-        await client.admin.setRetention({ kind: key }, days);
+        await setRetention(client, setting, days);
     } else {
         await client.admin.set(key, chosen);
     }
@@ -113,9 +136,11 @@ function row(app, setting) {
         app.draw();
         control.focus();
     };
+    const undo = attempt(app, () => setRetention(app.client, setting, setting.undo?.days ?? 0));
     return html`<li class="entry console-setting">
         <div class="entry-text">
             <strong>${label}</strong><span class="quiet-text">${about}</span>
+            ${retentionUndo(setting.undo, undo)}
         </div>
         <div class="toolbar">
             ${select(label, choices, chosen, choose)}

@@ -854,6 +854,8 @@ export default {
     'Message retention in {name}': 'مدة الاحتفاظ بالرسائل في {name}',
     'Messages': 'الرسائل',
     'Messages and events to delete now: {n}': 'الرسائل والأحداث التي ستُحذف الآن: {n}',
+    'Messages and events to hide now, which you can bring back for 7 days: {n}':
+        'الرسائل والأحداث التي ستُخفى الآن ويمكنك استعادتها خلال 7 أيام: {n}',
     'Messages from a person': 'رسائل من شخص معيّن',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'الرسائل السابقة لانضمامك مشفّرة ولم تُشارَك معك.',
@@ -871,6 +873,8 @@ export default {
     },
     'Messages sent while your account was deactivated cannot be read.':
         'لا يمكن قراءة الرسائل التي أُرسلت أثناء تعطيل حسابك.',
+    'Messages that the last change removed are kept until {date}.':
+        'يُحتفظ بالرسائل التي أزالها التغيير الأخير حتى {date}.',
     'Messages that you start are kept in this browser until you send them.':
         'تُحفظ الرسائل التي تبدأ كتابتها في هذا المتصفح حتى ترسلها.',
     'Messages with a link, a file or an image': 'رسائل تحتوي على رابط أو ملف أو صورة',

@@ -888,6 +888,8 @@ export default {
     'Messages': 'Nachrichten',
     'Messages and events to delete now: {n}':
         'Nachrichten und Ereignisse, die sofort gelöscht werden: {n}',
+    'Messages and events to hide now, which you can bring back for 7 days: {n}':
+        'Nachrichten und Ereignisse, die sofort ausgeblendet werden und 7 Tage lang wiederherstellbar sind: {n}',
     'Messages from a person': 'Nachrichten von einer Person',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'Nachrichten aus der Zeit vor deinem Beitritt sind verschlüsselt und wurden nicht mit dir geteilt.',
@@ -901,6 +903,8 @@ export default {
     },
     'Messages sent while your account was deactivated cannot be read.':
         'Nachrichten aus der Zeit, in der dein Konto deaktiviert war, sind nicht lesbar.',
+    'Messages that the last change removed are kept until {date}.':
+        'Durch die letzte Änderung entfernte Nachrichten werden bis {date} aufbewahrt.',
     'Messages that you start are kept in this browser until you send them.':
         'Angefangene Nachrichten bleiben in diesem Browser, bis du sie sendest.',
     'Messages with a link, a file or an image':

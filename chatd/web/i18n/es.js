@@ -876,6 +876,8 @@ export default {
     'Message retention in {name}': 'Retención de mensajes en {name}',
     'Messages': 'Mensajes',
     'Messages and events to delete now: {n}': 'Mensajes y eventos que se eliminarán ahora: {n}',
+    'Messages and events to hide now, which you can bring back for 7 days: {n}':
+        'Mensajes y eventos que se ocultarán ahora y que podrás recuperar durante 7 días: {n}',
     'Messages from a person': 'Mensajes de una persona',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'Los mensajes anteriores a tu llegada están cifrados y no se han compartido contigo.',
@@ -889,6 +891,8 @@ export default {
     },
     'Messages sent while your account was deactivated cannot be read.':
         'No se pueden leer los mensajes enviados mientras tu cuenta estaba desactivada.',
+    'Messages that the last change removed are kept until {date}.':
+        'Los mensajes que quitó el último cambio se conservan hasta el {date}.',
     'Messages that you start are kept in this browser until you send them.':
         'Los mensajes que empiezas se guardan en este navegador hasta que los envías.',
     'Messages with a link, a file or an image': 'Mensajes con un enlace, un archivo o una imagen',

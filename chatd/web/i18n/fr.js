@@ -889,6 +889,8 @@ export default {
     'Messages': 'Messages',
     'Messages and events to delete now: {n}':
         'Messages et événements supprimés immédiatement : {n}',
+    'Messages and events to hide now, which you can bring back for 7 days: {n}':
+        'Messages et événements masqués immédiatement, récupérables pendant 7 jours : {n}',
     'Messages from a person': 'Messages d’une personne',
     'Messages from before you joined are encrypted, and were not shared with you.':
         'Les messages antérieurs à votre arrivée sont chiffrés et n’ont pas été partagés avec vous.',
@@ -902,6 +904,8 @@ export default {
     },
     'Messages sent while your account was deactivated cannot be read.':
         'Les messages envoyés pendant que votre compte était désactivé sont illisibles.',
+    'Messages that the last change removed are kept until {date}.':
+        'Les messages retirés par la dernière modification sont conservés jusqu’au {date}.',
     'Messages that you start are kept in this browser until you send them.':
         'Les messages que vous commencez restent dans ce navigateur jusqu’à leur envoi.',
     'Messages with a link, a file or an image':

@@ -868,6 +868,8 @@ export default {
     'Message retention in {name}': '{name}のメッセージの保存期間',
     'Messages': 'メッセージ',
     'Messages and events to delete now: {n}': '今すぐ削除されるメッセージとイベント: {n}',
+    'Messages and events to hide now, which you can bring back for 7 days: {n}':
+        '今すぐ非表示になり、7日間は復元できるメッセージとイベント: {n}',
     'Messages from a person': '特定の人からのメッセージ',
     'Messages from before you joined are encrypted, and were not shared with you.':
         '参加前のメッセージは暗号化されており、あなたには共有されていません。',
@@ -880,6 +882,8 @@ export default {
     },
     'Messages sent while your account was deactivated cannot be read.':
         'アカウントが無効だった間に送信されたメッセージは読めません。',
+    'Messages that the last change removed are kept until {date}.':
+        '前回の変更で削除されたメッセージは{date}まで保持されます。',
     'Messages that you start are kept in this browser until you send them.':
         '書きかけのメッセージは、送信するまでこのブラウザに保存されます。',
     'Messages with a link, a file or an image': 'リンク、ファイル、画像を含むメッセージ',

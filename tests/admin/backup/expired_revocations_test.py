@@ -9,7 +9,7 @@ class ExpiredRevocations(OneNodeCase):
         self.alice.do("chat.ban", c=chat, users=["banned"])
         self.alice.do("chat.kick", c=chat, users=["removed"])
         last = self.alice.send(chat, "the only record that stays")
-        cli("retention", chat, "--yes", "--bytes", 1).ok()
+        cli("retention", chat, "--yes", "--now", "--bytes", 1).ok()
         until(lambda: self.alice.ask("hist", c=chat)["first"] == last, "the events expire")
         self.parley("backup", "revocations", "backups").ok()
         self.restore("backups")

@@ -59,7 +59,7 @@ class ChatRestore(MonthlyCase):
         return chat, said
 
     def expire(self, chat, seq, *policy):
-        cli(*policy).ok()
+        cli(*policy, "--now").ok()
         until(lambda: cli("retention", chat, "--json").json["first"] > seq)
 
     def test_a_quote_still_leads_to_its_message(self):
@@ -188,7 +188,7 @@ class ChatRestore(MonthlyCase):
         fay.do("chat.join", c=copy)
         self.assertIn("code", self.cy.ask("chat.join", c=copy))
 
-    def test_expired_history_stays_until_the_copy_gets_a_policy(self):
+    def test_a_copy_inherits_the_policy_which_spares_its_expired_history_at_first(self):
         self.cluster.fronts[1].kill()
         self.cluster.front(1, nodes=at(1), index=Path("index").absolute())
         chat, said = self.import_old(5)
@@ -204,9 +204,9 @@ class ChatRestore(MonthlyCase):
         self.assertEqual(texts(self.alice, copy), said)
         until(lambda: len(hits(self.alice, "old") or []) == 5)
         self.assertNotIn("cy", self.roles(copy))
-        self.assertEqual(cli("org", "retention", "--days", 2, "--dry-run", "--json").json["records"], 0)
+        self.assertEqual(cli("retention", copy, "--json").json["keep_ms"], 3 * 86400 * 1000)
         self.assertEqual(self.restored(chat, "--until", "0s", "--dry-run")["expired_events"], 5)
-        self.expire(copy, 5, "retention", copy, "--yes", "--days", 3)
+        self.assertEqual(texts(self.alice, copy), said)
 
     def test_a_direct_chat_becomes_read_only_and_an_expired_deletion_holds(self):
         chat = "d/alice/bob"
@@ -223,11 +223,10 @@ class ChatRestore(MonthlyCase):
         self.back_up()
         self.run_restore(chat).want("the revocations may have missed one", 1, "could come back", "--salvage")
         result = self.restored(chat, "--title", "Ours", "--salvage")
-        self.assertTrue(result["forever"])
         copy = self.bob.chats()["Ours"]["c"]
+        self.assertEqual(cli("retention", copy, "--json").json["keep_bytes"], 500)
         self.assertEqual(texts(self.alice, copy), ["kept"])
         self.assertEqual(self.bob.ask("send", c=copy, key="k", k="msg", b={"text": "hi"})["t"], "DENIED")
-        cli("retention", copy, "--default", "--yes").ok()
         cli("chat", "delete", "--now", "--yes", copy).ok()
         shutil.rmtree(max(Path("backups").glob("2*")) / "revocations")
         refusal = self.parley("chat", "restore", result["folder"], chat)

@@ -533,8 +533,15 @@ class Sweeps(Scenario):
         self.restart()
         self.assert_history()
 
-        # Retention frees objects too.
+        # Retention frees objects too, but not while it can be undone.
+        stored = poll("cold", "status")["records"]
         parley("org", "retention", "--yes", "--days", 1)
+        until(lambda: "hidden" in poll("retention", self.red))
+        self.assertEqual((poll("cold", "status")["records"], self.sweep("--force")[1]), (stored, 0))
+        parley("org", "retention", "--undo")
+        until(lambda: not any("hidden" in poll("retention", chat) for chat in self.chats.values()))
+        self.assert_history()
+        parley("org", "retention", "--yes", "--days", 1, "--now")
         until(lambda: poll("cold", "status")["records"] == 0)
         until(lambda: self.sweep("--force")[:2] == [0, 0])
         self.assertEqual(objects(), others)

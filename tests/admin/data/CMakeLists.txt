@@ -1,4 +1,5 @@
 kit_tests(channels_test deletion_test erase_test export_test group_dm_test hold_test traces_test)
 kit_tests(file_clock_test hold_race_test markers_test namespace_test undelete_test)
+kit_tests(retention_undo_test)
 kit_test(versioned_bucket_test process versioned_bucket_test NEEDS chatd)
 kit_test(strict_s3_test process strict_s3_test NEEDS chatd logd)

@@ -157,13 +157,13 @@ class Many(unittest.TestCase):
         held = self.imported("held", 2)[2]
         dave.send(group, "new")
         helper("retention", held, "--forever")
-        self.assertEqual(parley("org", "retention", "groups", "--yes", "--days", 30),
+        self.assertEqual(parley("org", "retention", "groups", "--yes", "--now", "--days", 30),
                          "channels: 30 days\ndirect chats: forever\n")
         until(lambda: retention(group) == {"first": 3, "last": 3, "keep_ms": 30 * 86400000})
         self.assertEqual(retention(direct(carol, dave)), {"first": 1, "last": 1})
         self.assertEqual(retention(held), {"first": 1, "last": 2})
-        self.assertRegex(parley("retention", held, "--yes", "--default"), "30 days.*default")
-        parley("org", "retention", "--yes", "--days", 40)
+        self.assertRegex(parley("retention", held, "--yes", "--now", "--default"), "30 days.*default")
+        parley("org", "retention", "--yes", "--now", "--days", 40)
         until(lambda: "no records" in helper("retention", direct(carol, dave)))
         until(lambda: "no records" in helper("retention", held))
         self.assertEqual(parley("org", "retention", "--forever"), "channels: forever\ndirect chats: forever\n")

@@ -1,4 +1,5 @@
 """A deleted channel comes back unchanged, except for what was removed on purpose in the meantime."""
+import itertools
 import json
 from pathlib import Path
 
@@ -94,6 +95,19 @@ class Undelete(MonthlyCase):
         self.parley("chat", "delete", "--now", "--yes", self.chat).ok()
         self.assertEqual(self.alice.ask("chat.undelete", c=self.chat)["code"], 404)
         self.assertNotIn("secret", cli("chat", "tail", self.chat).out)
+
+    def test_a_purge_drops_the_preferences_of_the_members(self):
+        folders = (Path(f"out{i}") for i in itertools.count())
+
+        def has_preferences():
+            self.parley("user", "export", "u/bob", folder := next(folders)).ok()
+            return any(b'"mute"' in path.read_bytes() for path in folder.rglob("*.*"))
+
+        self.bob.do("chat.mine", c=self.chat, mute=True)
+        self.alice.do("chat.delete", c=self.chat)
+        self.assertTrue(has_preferences())
+        cli("chat", "delete", "--now", "--yes", self.chat).ok()
+        until(lambda: not has_preferences())
 
     def test_a_backup_from_after_an_undeletion_has_the_channel(self):
         cli("backup", "backups").ok()

@@ -69,7 +69,7 @@ class Machines:
         return result
 
     def set_retention(self, days):
-        return self.parley("org", "retention", *(["--days", days] if days else ["--forever"])).ok()
+        return self.parley("org", "retention", *(["--days", days, "--now"] if days else ["--forever"])).ok()
 
     def running(self):
         return [number for number in self.numbers if self.cluster.nodes[number].running]

@@ -268,8 +268,13 @@ test('a setting changes only when it is saved', async () => {
     await press('Save');
     await press('Save', dialog());
     await page.getByText('Saved.', { exact: true }).last().waitFor();
-    await row('Retention in direct').getByRole('button').waitFor({ state: 'detached' });
+    const button = (name) => row('Retention in direct').getByRole('button', { name });
+    await button('Save').waitFor({ state: 'detached' });
     assert.equal((await boss.ask('retention', {})).direct, 365);
+    await check('settings that can be undone');
+    await button('Undo').click();
+    await button('Undo').waitFor({ state: 'detached' });
+    assert.equal((await boss.ask('retention', {})).direct, 0);
     await choose('Push notifications show', 'Sender only');
     await press('Save');
     await row('Push notifications').getByRole('button').waitFor({ state: 'detached' });
@@ -294,6 +299,10 @@ test('a channel gets its own retention, is archived, deleted and brought back', 
     await press('Save');
     await dialog().waitFor({ state: 'detached' });
     assert.equal((await boss.ask('retention', { c: general })).days, 90);
+    await act('general', 'Message retention');
+    await press('Undo', dialog());
+    await dialog().waitFor({ state: 'detached' });
+    assert.equal((await boss.ask('retention', { c: general })).days, undefined);
     await act('general', 'Archive channel');
     await row('general').getByText('Archived').waitFor();
     await check('channels');
