@@ -65,7 +65,7 @@ class Edits(OneNodeCase):
         self.edit(self.root, "not recorded yet")
         copy = self.copy()
         self.assertEqual(self.shown(copy)[:-1], ["not recorded yet", *expected[1:]])
-        self.assertEqual(str(self.alice.events(copy)).count("hunter2"), 1, "only the version that the backup had replaced")
+        self.assertEqual(str(self.alice.events(copy)).count("hunter2"), 1, "it was edited before the backup")
 
     def test_a_copy_of_a_purged_chat_has_the_recorded_text(self) -> None:
         expected = self.write_and_edit()
