@@ -209,9 +209,7 @@ static int connect_and_serve(struct service *service)
         task_start(task_create(&cli->link->scheduler), watch, service);
         rv = continuous_open(cli->link, &survey, service->every_ms, writer);
         service->working_since_ms = 0;
-        /* After a successful init, the next attempt finds a repository. */
-        if (rv != 0 && !(writer->needs_init && schedule_init(cli)))
-            note_failure(service, rv, since_ms);
+        if (rv != 0) note_failure(service, rv, since_ms);
         if (rv == 0) rv = serve(service, writer);
         continuous_close(writer);
         free(writer);

@@ -41,8 +41,8 @@ static int check_repository(struct continuous_writer *writer)
     /* A restore would no longer return this cluster, so `status` must stop promising one. */
     if (rv != 0 && repository_is_displaced(folder))
         rv = conditions_report_failure(folder->link, REPORT_BACKUP_DAMAGED, folder->path, rv);
-    writer->needs_init = rv == 0 && repository.id == 0;
-    if (writer->needs_init) return cli_fail(EXIT_FAILED, REPOSITORY_MISSING, folder->path);
+    if (rv == 0 && repository.id == 0)
+        return cli_fail(EXIT_FAILED, REPOSITORY_MISSING, folder->path);
     const struct thinning_rules rules = repository_rules(&repository);
     writer->has_rules = thinning_has_rules(&rules);
     if (rv == 0 && writer->repository != 0 && writer->repository != repository.id)

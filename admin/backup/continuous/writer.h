@@ -24,7 +24,6 @@ struct continuous_writer {
     struct backup_progress progress;
     const struct survey *survey; /* These two are as given to continuous_open. */
     uint64_t every_ms;
-    bool needs_init; /* After continuous_open has failed: the folder is not a repository yet. */
     struct capture capture; /* The fields after this one are private. */
     int64_t written_ms;     /* The wall clock at the last continuous_write. */
     struct segment_list obsolete;

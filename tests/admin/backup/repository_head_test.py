@@ -105,6 +105,15 @@ class Folder(Machine, MonthlyCase):
         self.parley("backup", "init", "--yes").ok()
         self.alice.send(CHAT, "still running")
 
+    def test_the_service_of_another_cluster_does_not_take_an_emptied_folder(self):
+        self.writer.kill()
+        shutil.rmtree("backups")
+        self.cluster.start(2)
+        self.cluster.init(at(2), "--partitions", 1)
+        spare = self.cluster.spawn("spare", self.tested / "parley", "backup", "continuous", env=on_machine_of(2))
+        until(lambda: spare.out.count("is not a repository") > 1)
+        self.assertFalse(Path("backups").exists())
+
     def test_repeating_init_does_not_interrupt_the_backup(self):
         before = cli("status", "--json").json["backups"][0]["time_ms"]
         self.parley("backup", "init", "--yes").ok()
