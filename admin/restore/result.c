@@ -65,6 +65,8 @@ static json_t *result_json(const struct restore_job *job)
                   (json_int_t)redone->messages_count, "members", (json_int_t)redone->members_count,
                   "accounts", (json_int_t)redone->accounts_count, "erased",
                   (json_int_t)redone->erased_count, "returned", job->returned);
+    json_object_set_new(json, "edits", json_of_uint(redone->edits_count));
+    json_object_set_new(json, "lost_edits", json_of_uint(redone->lost_edits_count));
     json_object_set_new(json, "deleted_streams", json_of_uint(redone->streams_count));
     json_object_set_new(
         json, "kept_streams",
@@ -176,6 +178,11 @@ json_t *restore_report(struct restore_job *job)
                 "policies may be out of date: check retention and the organization's policies, "
                 "and repeat any changes of roles, invitations, integrations and keys\n");
     cold_warn(job);
+    if (job->redone.lost_edits_count > 0)
+        fprintf(stderr,
+                "parley: warning: the revocations lack the new text of %" PRIu64
+                " edited message%s, which now say so, or were deleted if they were encrypted\n",
+                PLURAL(job->redone.lost_edits_count));
     return refill_json(&job->refill, result_json(job));
 }
 

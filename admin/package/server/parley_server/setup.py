@@ -10,7 +10,7 @@ from .backups import check_no_backups, is_shared, repository_place, start_backup
 from .certificates import public_key, renew_internal_certificates
 from .cluster import Cluster, LOCAL_NODE, Status, has_agent, set_nodes
 from .files import change, content, require_setup, save, saved, scratch_folder, value, values, write, write_content
-from .floating import (ADDRESS_UNIT, check_floating_address, check_name_stays_reachable, choose_router,
+from .floating import (ADDRESS_UNIT, GROUPS, check_floating_address, check_name_stays_reachable, choose_router,
                        hold_floating_address)
 from .https import LETS_ENCRYPT, READY_SECONDS, manages_https, renew_web_certificate, wait_for_https
 from .members import AGENT_UNIT, check_unmanaged, enroll, require_member
@@ -139,7 +139,7 @@ def print_tokens(options: argparse.Namespace, status: Status, host: str) -> None
     if wanted > len(members):
         tokens = invite_machines(wanted - len(members), options.address)
         Cluster().update("machines", lambda machines: machines.update(wanted=wanted))
-        vrrp = ", and VRRP (IP protocol 112)," if saved("floating-address") else ""
+        vrrp = f", and VRRP (IP protocol 112) to {' and '.join(GROUPS.values())}," if saved("floating-address") else ""
         reset = ", with --reset if it has old data" if options.recover or options.restore else ""
         print(f"Open TCP ports 7001 and 7101{vrrp} between the machines.\n"
               f"On each other machine, run `parley-server join`{reset}, and paste one of these tokens.\n"
