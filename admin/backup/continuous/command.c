@@ -233,11 +233,14 @@ static int run(struct cli *cli)
         "parley: started; while another machine writes to the repository, this one stands by\n");
     while (rv != EXIT_USAGE) {
         *cli = given; /* The nodes may have changed, or a restore may have replaced the cluster. */
+        const uint64_t hash = settings_hash();
         rv = connect_and_serve(&service);
         if (rv == 0 || rv == EXIT_USAGE) continue;
         /* Without nodes, no request reaches the repository, and the backup must resume promptly. */
         if (rv == EXIT_NO_NODE) service.retry_ms = RETRY_MS_MIN;
-        uv_sleep((unsigned)service.retry_ms);
+        /* After a move, the cluster holds no lease until a service writes to the new place. */
+        for (uint64_t ms = 0; ms < service.retry_ms && settings_hash() == hash; ms += RETRY_MS_MIN)
+            uv_sleep(RETRY_MS_MIN);
         service.retry_ms =
             2 * service.retry_ms < RETRY_MS_MAX ? 2 * service.retry_ms : RETRY_MS_MAX;
     }
