@@ -43,9 +43,10 @@ static bool may_start(const struct round *round, enum schedule_kind kind, int64_
     const struct schedule_job *job = &round->schedule->jobs[kind];
     unsigned doublings = MIN(MAX(job->runs_count, 1) - 1, DOUBLINGS_MAX);
     /* Repeating a successful backup is useless while the cluster's disks are full, so only the
-     * first repeat is urgent. */
+     * first repeat is urgent, unless the backup has lost files. */
     bool is_urgent = kind == JOB_BACKUP && round->writer->capture.needs_backup &&
-                     (job->succeeded_ms != job->started_ms || job->runs_count == 1);
+                     (job->succeeded_ms != job->started_ms || job->runs_count == 1 ||
+                      round->writer->backup_is_lost);
     int64_t first_ms = is_urgent ? URGENT_RETRY_ROUNDS * (int64_t)round->writer->every_ms
                                  : every_ms / RETRY_DIVISOR;
     int64_t pause_ms = MIN(first_ms << doublings, every_ms);

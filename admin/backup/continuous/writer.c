@@ -144,6 +144,7 @@ static int check_backup(struct continuous_writer *writer, struct backup *backup)
         if (rv != 0) return rv;
         is_lost = backup->parts[i].links_count != count;
     }
+    writer->backup_is_lost = is_lost;
     writer->capture.needs_backup = is_lost || backup->time_ms != writer->backup_ms;
     if (is_lost)
         return conditions_report_failure(

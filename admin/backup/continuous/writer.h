@@ -20,7 +20,8 @@ struct continuous_writer {
     /* Whether the last continuous_write read the cluster's records, and whether it also stored all
      * changes, in the subfolder capture.folder. */
     bool is_informed, is_writing;
-    int64_t backup_ms; /* The time of the cluster's last backup in the repository, or 0. */
+    int64_t backup_ms;   /* The time of the cluster's last backup in the repository, or 0. */
+    bool backup_is_lost; /* That backup is gone, or has lost files. */
     struct backup_progress progress;
     const struct survey *survey; /* These two are as given to continuous_open. */
     uint64_t every_ms;

@@ -177,6 +177,21 @@ class Bucket(InBucket):
         self.restore()
         self.assertEqual(self.texts(CHAT), ["before", "after"])
 
+    def test_a_failed_backup_does_not_delay_the_replacement_of_a_lost_one(self):
+        manifests = []
+
+        def refuse_one_and_lose_one(request):
+            if request.method == "PUT" and request.key.endswith(".backup"):
+                manifests.append(request)
+                return {1: self.safe.error(403, "AccessDenied"), 2: (200, "")}.get(len(manifests))
+
+        self.start_writer()
+        self.store("before")
+        self.safe.intercept = refuse_one_and_lose_one
+        self.safe.objects.clear()
+        until(lambda: len(manifests) > 2, "the service makes a third backup")
+        self.store("after")
+
     def test_a_segment_takes_one_request_and_no_listing_covers_subfolders(self):
         self.start_writer()
         self.store("one", "two")
