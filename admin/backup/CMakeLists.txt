@@ -13,7 +13,6 @@ target_sources(parley PRIVATE
   continuous/stage.c
   continuous/tail.c
   continuous/writer.c
-  counts.c
   cut/cut.c
   cut/rows_copy.c
   dispute.c
@@ -32,6 +31,7 @@ target_sources(parley PRIVATE
   objects/uploads.c
   remote.c
   repository/bucket_rules.c
+  repository/counts.c
   repository/env_file.c
   repository/erasure.c
   repository/head.c

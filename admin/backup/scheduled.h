@@ -5,7 +5,7 @@
 #ifndef ADMIN_BACKUP_SCHEDULED_H_
 #define ADMIN_BACKUP_SCHEDULED_H_
 
-#include "admin/backup/counts.h"
+#include "admin/backup/repository/counts.h"
 #include "admin/backup/repository/repository.h"
 
 enum { BACKUP_RATE_MIB_MAX = 1000000 };

@@ -4,7 +4,7 @@
 #include <sys/param.h>
 #include <time.h>
 
-#include "admin/backup/counts.h"
+#include "admin/backup/repository/counts.h"
 
 #define STORED_PREFIX "--keep-"
 

@@ -36,7 +36,7 @@ class RetentionUndo(MonthlyCase):
         return b"".join(path.read_bytes() for path in Path(folder).rglob("*.*"))
 
     def test_everything_is_hidden_and_everything_returns(self):
-        alice, bob, chat = self.alice, self.bob, self.chat
+        bob, chat = self.bob, self.chat
         self.cluster.fronts[1].kill()
         self.cluster.front(1, nodes=at(1), index=Path("index").absolute())
         cli("retention", chat, "--days", 30, "--now").ok()

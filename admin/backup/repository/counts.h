@@ -1,8 +1,9 @@
-/* admin/backup/counts.h -- parses and prints lists of named numbers, such as "hourly=48,daily=30".
+/* admin/backup/repository/counts.h -- parses and prints lists of named numbers, such as
+ * "hourly=48,daily=30".
  *
  * Thread: any; no state. Tests: repository_test. */
-#ifndef ADMIN_BACKUP_COUNTS_H_
-#define ADMIN_BACKUP_COUNTS_H_
+#ifndef ADMIN_BACKUP_REPOSITORY_COUNTS_H_
+#define ADMIN_BACKUP_REPOSITORY_COUNTS_H_
 
 #include "chatd/task/task.h"
 
@@ -21,4 +22,4 @@ MUST_CHECK bool counts_parse(const struct count_names *names, const char *prefix
 const char *counts_text(struct task *task, const struct count_names *names,
                         const uint64_t counts[]);
 
-#endif /* ADMIN_BACKUP_COUNTS_H_ */
+#endif /* ADMIN_BACKUP_REPOSITORY_COUNTS_H_ */

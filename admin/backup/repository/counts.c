@@ -1,5 +1,5 @@
-/* admin/backup/counts.c -- see counts.h. */
-#include "admin/backup/counts.h"
+/* admin/backup/repository/counts.c -- see counts.h. */
+#include "admin/backup/repository/counts.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
