@@ -51,6 +51,7 @@ struct replay {
     /* The time of the fork point (fork.h). If history.diverged is set, restored records after this
      * time never existed in the current entry's cluster. */
     int64_t fork_ms;
+    bool forked; /* The fork point is known. Otherwise fork_ms is 0. */
 };
 
 /* Commit `txn`. A failed precondition counts as success, because it means that the change was
@@ -85,6 +86,8 @@ static int message_delete(struct replay *replay, struct slice chat,
     if (is_after_fork(replay, record)) return 0;
     if (slice_is(chat, REPORTS_STREAM)) return record_erase(replay, chat, record->seq);
     if (!event_posted(record)) return 0;
+    /* An interrupted restore may have appended this edit in its author's name. */
+    if (record->kind == EVENT_EDIT && record->time_ms > replay->backup->time_ms) return 0;
     int err = hold_preserve(replay->task, chat, record->seq);
     if (err != 0) return err;
     struct db_txn *txn = db_txn(replay->task, chat);
@@ -194,9 +197,10 @@ static int edit_or_delete(struct replay *replay, const struct revocation *one, b
     struct revocation deleted = {.stream = one->stream};
     struct edit_replay edits = {replay->task,   replay->revocations,    replay->redone,
                                 &deleted.bytes, .unshared = UINT64_MAX, .encrypted = encrypted};
-    int err = 0;
-    if (replay->revocations != replay->own)
-        err = limit_to_fork(replay, one->stream, &edits.unshared);
+    /* A predecessor's edit must not replace a newer one. */
+    if (fork_descends(replay->own, replay->revocations->cluster)) return 0;
+    /* Without a fork point, only edit_text_fits tells two messages with the same seq apart. */
+    int err = replay->forked ? limit_to_fork(replay, one->stream, &edits.unshared) : 0;
     if (err == 0) err = edits_redo(&edits, one);
     if (err == 0 && deleted.bytes.len > 0) err = messages_redo(replay, &deleted);
     buf_free(&deleted.bytes);
@@ -631,6 +635,7 @@ static int step_run(struct replay *replay, const struct step *step, const index_
         if (contested && one->index <= forks[part].index && erased_ms(one) == 0) continue;
         replay->history = (struct history){diverged, diverged && stale, contested};
         replay->redone->had_stale |= replay->history.stale || contested;
+        replay->forked = forked;
         replay->fork_ms = forks[part].time_ms;
         output_progress("reapplying revocations: %" PRIu64 " so far", replay->entries_count++);
         err = step->redo(replay, one);
