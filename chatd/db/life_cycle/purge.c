@@ -23,7 +23,11 @@ enum {
     BATCH_BYTES = TXN_BYTES_MAX / 8,
     PAGE_ROWS = 1000,
     ROUND_MS = 3600 * 1000,
+    DAILY_MS = 24 * ROUND_MS,
 };
+
+/* These streams are too large to rewrite every hour, so they are purged at most once a day. */
+static const char *const DAILY_STREAMS[] = {DIRECTORY_PEOPLE, CUSTOM_EMOJI_STREAM};
 
 struct purge {
     uint64_t version; /* The stream's version when the purge began. */
@@ -151,21 +155,46 @@ struct round {
     struct slice key; /* The partition's key in PURGE_STREAM. */
     uint64_t version;
     int64_t began_ms;
+    int64_t daily_ms; /* When one of DAILY_STREAMS was purged, if that is less than a day ago. */
+    bool skips_daily;
     int err;
 };
+
+static bool is_daily(struct slice stream)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(DAILY_STREAMS); i++)
+        if (slice_is(stream, DAILY_STREAMS[i])) return true;
+    return false;
+}
 
 /* A stream that fails does not hold up the others. The next round repeats this one. */
 static int visit_stream(void *arg, struct slice stream, const struct stream_head *head)
 {
     struct round *round = arg;
     bool needed;
+    if (round->skips_daily && is_daily(stream)) return 0;
     int err = needs_purge(round->task, stream, head, &needed);
     bool undisturbed = needed && stream_kind_of(stream)->purge == PURGE_CHANGES;
     if (err == 0 && needed)
         err = RETRY_CONFLICTS(round->task, purge_stream(round->task, stream, undisturbed));
+    if (err == 0 && needed && is_daily(stream)) round->daily_ms = round->began_ms;
     if (err == 0 || err == ERR_CANCELED || err == ERR_NO_LEADER) return err;
     round->err = err;
     return 0;
+}
+
+/* The rounds of the past day have skipped these streams' changes, so no walk reports them again. */
+static int visit_daily_streams(struct round *round, part_t part)
+{
+    int err = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(DAILY_STREAMS) && err == 0; i++) {
+        struct slice stream = slice_str(DAILY_STREAMS[i]);
+        struct stream_head head;
+        if (client_partition_of(round->task->client, stream) != part) continue;
+        err = db_head(round->task, stream, &head);
+        if (err == 0 && head.version != 0) err = visit_stream(round, stream, &head);
+    }
+    return err;
 }
 
 static int save_round(struct round *round, index_t index)
@@ -175,6 +204,7 @@ static int save_round(struct round *round, index_t index)
     buf_u64(value, (uint64_t)round->began_ms);
     buf_u64(value, client_cluster(round->task->client));
     buf_u64(value, index);
+    buf_u64(value, (uint64_t)round->daily_ms);
     db_if_version(txn, round->key, round->version);
     db_set(txn, round->key, buf_bytes(value));
     int err = db_commit(txn);
@@ -192,9 +222,17 @@ static int purge_partition(struct task *task, part_t part, struct slice rounds)
     if (llabs(round.began_ms - (int64_t)read_u64(&r)) < ROUND_MS) return ERR_REJECTED;
     struct client_changed walk = {.part = part};
     /* The index means nothing in a cluster that was restored from a backup. */
-    if (read_u64(&r) == client_cluster(task->client)) walk.since = read_u64(&r);
+    if (read_u64(&r) == client_cluster(task->client)) {
+        walk.since = read_u64(&r);
+        round.daily_ms = reader_left(&r) > 0 ? (int64_t)read_u64(&r) : 0;
+    }
+    round.skips_daily = llabs(round.began_ms - round.daily_ms) < DAILY_MS;
     round.version = last.version;
     int err = save_round(&round, walk.since);
+    if (err == 0 && round.daily_ms != 0 && !round.skips_daily) {
+        round.daily_ms = 0;
+        err = visit_daily_streams(&round, part);
+    }
     if (err == 0) err = db_changed(task, &walk, visit_stream, &round);
     if (err == 0) err = round.err;
     return err != 0 ? err : save_round(&round, walk.index);

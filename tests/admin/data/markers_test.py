@@ -246,6 +246,13 @@ class Markers(unittest.TestCase):
         stop_dev()
         self.assertEqual(self.on_disks() - personal - lasting, set())
 
+        # The directory of people is purged at most once a day.
+        resume_dev(env=faked_clock()).ok()
+        self.restart(42)
+        until(lambda: "purged removed" in (DATA / "chatd-1.log").read_text().rpartition("chatd serving")[2])
+        self.restart(42)
+        stop_dev()
+
         def is_swept() -> bool:
             resume_dev(env=faked_clock()).ok()
             let_half_a_day_pass(30 + SWEEP_HOURS)

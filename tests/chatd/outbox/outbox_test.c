@@ -214,6 +214,27 @@ static uint64_t version_of_first_key(const char *stream)
     return item.version;
 }
 
+static bool purges_people_after(unsigned hours)
+{
+    uint64_t before = version_of_first_key(DIRECTORY_PEOPLE);
+    cluster_set_clock_forward((60 * hours + 1) * (uint64_t)MINUTE_MS);
+    with_task(&cluster, purge);
+    return version_of_first_key(DIRECTORY_PEOPLE) > before;
+}
+
+Test(outbox, the_directory_of_people_is_purged_at_most_once_a_day)
+{
+    MUST(&bob, "me.set", "{\"name\":\"Xavier\"}");
+    MUST(&bob, "me.set", "{\"name\":\"Yves\"}");
+    outbox_drain();
+    cr_expect(purges_people_after(1));
+    MUST(&bob, "me.set", "{\"name\":\"Zed\"}");
+    outbox_drain();
+    cr_expect_not(purges_people_after(1));
+    cr_expect(purges_people_after(23));
+    cr_expect_not(purges_people_after(24));
+}
+
 Test(outbox, a_purge_changes_no_version_that_a_program_relies_on)
 {
     MUST(&alice, "usergroup.set", "{\"handle\":\"ops\",\"users\":[\"bob\"]}");
