@@ -64,3 +64,41 @@ Test(edit_level, edits_are_recorded_once_the_level_allows_it)
     cr_expect(file_has(slice_str("parlrevo\3")));
     cr_expect(file_has(slice_str("corrected")));
 }
+
+static void edit_message(json_int_t message)
+{
+    static unsigned count;
+    char fields[128];
+    snprintf(fields, sizeof(fields), "'key':'%u','c':'$C','k':'edit','re':%lld,'b':{'text':'new'}",
+             ++count, message);
+    must("bob#", "send", fields);
+    cluster_advance(100); /* Stay below the rate limit. */
+}
+
+Test(edit_level, a_tombstone_keeps_an_edit_that_thousands_of_others_follow)
+{
+    enum { OTHERS = 6 }; /* A message can be edited only 1,000 times. */
+    char fields[512], chat[64], *output;
+    snprintf(chat, sizeof(chat), "%s", said(&response, "c"));
+    known_level = LEVEL_MAX;
+    parley("cluster upgrade", "");
+    must("bob#", "send", "'key':'a'," MESSAGE);
+    json_int_t first = json_integer_value(json_object_get(response.body, "s"));
+    for (int i = 0; i < OTHERS; i++) {
+        snprintf(fields, sizeof(fields), "'key':'m%d'," MESSAGE, i);
+        must("bob#", "send", fields);
+    }
+    snprintf(fields, sizeof(fields), "%s/backups", cluster.dir.path);
+    parley("backup", fields);
+    edit_message(first);
+    for (int i = 0; i < VALUE_BYTES_MAX / 3; i++) /* An edit takes at least 3 bytes. */
+        edit_message(first + 1 + i % OTHERS);
+    parley("chat delete --now --yes", chat);
+    cr_assert_eq(cluster_parley(&cluster, &output, "chat restore %s %s --json", fields, chat), 0);
+    json_t *copy = json_loads(output, 0, NULL);
+    snprintf(fields, sizeof(fields), "'c':'%s'", json_string_value(json_object_get(copy, "c")));
+    must("bob#", "hist", fields);
+    cr_expect_eq(occurrences("lost its new text"), 1 + OTHERS);
+    json_decref(copy);
+    free(output);
+}
