@@ -140,10 +140,13 @@ static int read_all_revocations(struct chat_restore *restore)
  * deletion. */
 static int read_tombstone(struct chat_restore *restore, seq_t *first)
 {
+    struct store_query stored = {STORE_HEAD, restore->chat, .with_hidden = true};
     int err = db_head(restore->task, restore->chat, &restore->original);
+    if (err == 0 && restore->original.version != 0) err = db_query(restore->task, &stored);
     if (err != 0) return err;
     struct db_scan *scan = scan_attributes(restore->task, restore->chat, TOMBSTONE_EVENTS);
-    seq_t covered = *first = restore->original.first;
+    seq_t covered = stored.head.first; /* read_later_events also reads the hidden events. */
+    *first = restore->original.first;
     for (struct item_view item; db_next_item(scan, &item);) {
         struct reader r = reader_of(item.value);
         seq_t its_first = read_varint(&r), its_covered = read_varint(&r);

@@ -50,7 +50,7 @@ static void count_event(struct deletion_count *count, const struct record_view *
 static int count_chat(void *arg, struct slice chat)
 {
     struct deletion_count *count = arg;
-    struct db_scan *scan = scan_records(count->link->task, chat);
+    struct db_scan *scan = scan_stored_records(count->link->task, chat);
     uint64_t before = count->messages + count->reactions;
     for (struct record_view record;
          !out_of_time(count) && scan_next_readable(scan, &record, &count->lost);) {

@@ -89,6 +89,21 @@ static int fail(const struct cli *cli, int err)
     return err == 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
 }
 
+/* A chat's --now cannot end the week of the default that the chat follows. */
+static int refuse_now(const struct cli *cli, struct slice stream, struct retention policy)
+{
+    struct retention_undo undo;
+    enum chat_kind kind = chat_parse(stream, NULL, NULL);
+    if (kind == CHAT_INVALID || policy.days > 0 || policy.bytes > 0 || policy.forever) return 0;
+    int err = retention_default_undo(
+        cli->link->task, kind == CHAT_DIRECT ? RETENTION_DIRECT : RETENTION_GROUPS, &undo);
+    if (err != 0 || undo.until_ms == 0) return fail(cli, err);
+    return cli_fail(EXIT_FAILED,
+                    "--now cannot delete what the shortened default hides in %s; run `parley org "
+                    "retention --now`, or give this chat its own policy with --days N --now",
+                    cli->words[0]);
+}
+
 /* `wanted` is NULL if the command line names no policy. */
 static int change(struct cli *cli, const char *name, const struct retention *wanted,
                   json_t **amount)
@@ -109,9 +124,11 @@ static int change(struct cli *cli, const char *name, const struct retention *wan
                         cli->words[0]);
     if (options.undo) policy = undo.policy;
     if (wanted != NULL) policy = *wanted;
-    int rv = expiry_review_policy(cli->link, stream, policy, options, amount);
+    int rv = options.now ? refuse_now(cli, stream, policy) : 0;
+    if (rv == 0) rv = expiry_review_policy(cli->link, stream, policy, options, amount);
     if (rv != 0 || options.dry_run) return rv;
-    rv = record_begin(cli, cli->link, "keep", name, retention_text(task, policy).data, &audit);
+    const char *how = expiry_audit_text(task, retention_text(task, policy), options);
+    rv = record_begin(cli, cli->link, "keep", name, how, &audit);
     if (rv != 0) return rv;
     err = retention_set(task, stream, policy, options.now);
     record_end(cli->link, audit, err);

@@ -25,14 +25,16 @@ static const struct command_option OPTIONS[] = {
 
 static const char *const KIND_NAMES[RETENTION_KINDS] = {"channels", "direct chats"};
 
-static int set_rules(struct cli *cli, enum retention_kind kind, uint64_t days, bool now)
+static int set_rules(struct cli *cli, enum retention_kind kind, uint64_t days,
+                     struct expiry_options options)
 {
     struct cli_link *link = cli->link;
     struct audit *audit;
-    const char *how = retention_default_text(link->task, kind, days).data;
+    const char *how =
+        expiry_audit_text(link->task, retention_default_text(link->task, kind, days), options);
     int rv = record_begin(cli, link, "org.keep", "", how, &audit);
     if (rv != 0) return rv;
-    int err = retention_set_default(link->task, kind, days, now);
+    int err = retention_set_default(link->task, kind, days, options.now);
     record_end(link, audit, err);
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED,
@@ -43,7 +45,7 @@ static int set_rules(struct cli *cli, enum retention_kind kind, uint64_t days, b
 static const char *const KIND_WORDS[RETENTION_KINDS] = {"channels", "direct"};
 
 /* Run --undo, or --now without a new policy, on the defaults that were recently shortened. */
-static int settle(struct cli *cli, enum retention_kind kind, json_t **amount)
+static int undo_or_finalize(struct cli *cli, enum retention_kind kind, json_t **amount)
 {
     const struct expiry_options options =
         ((const struct org_retention_options *)cli->options)->expiry;
@@ -59,7 +61,7 @@ static int settle(struct cli *cli, enum retention_kind kind, json_t **amount)
         found = true;
         uint64_t days = options.undo ? undo.policy.days : (ms + DAY_MS - 1) / DAY_MS;
         int rv = options.undo ? 0 : expiry_review_default(cli->link, i, days, options, amount);
-        if (rv == 0) rv = set_rules(cli, i, days, options.now);
+        if (rv == 0) rv = set_rules(cli, i, days, options);
         if (rv != 0) return rv;
     }
     if (found || options.now) return 0;
@@ -120,21 +122,21 @@ static int run(struct cli *cli)
         return cli_fail(EXIT_USAGE, "--forever cannot be used with --days");
     bool moves = options->hot.mode != HOT_NONE;
     const struct expiry_options expiry = options->expiry;
-    bool settles = !writes && (expiry.undo || expiry.now);
+    bool ends_week = !writes && (expiry.undo || expiry.now);
     if (expiry.undo && (writes || expiry.now))
         return cli_fail(EXIT_USAGE, "--undo cannot be used with a new policy or --now");
     if (expiry.dry_run && !writes)
         return cli_fail(EXIT_USAGE, "--dry-run requires --days or --forever");
-    int rv = (writes || moves || settles) && !expiry.dry_run ? cli_connect_to_change(cli)
-                                                             : cli_connect(cli);
+    int rv = (writes || moves || ends_week) && !expiry.dry_run ? cli_connect_to_change(cli)
+                                                               : cli_connect(cli);
     if (rv == 0 && writes)
         rv = expiry_review_default(cli->link, kind, options->days, expiry, &amount);
     if (expiry.dry_run) return rv;
-    if (rv == 0 && settles) rv = settle(cli, kind, &amount);
+    if (rv == 0 && ends_week) rv = undo_or_finalize(cli, kind, &amount);
     if (rv == 0 && moves)
         rv = hot_rules_set(cli, kind == RETENTION_KINDS ? HOT_KINDS : (enum hot_kind)kind,
                            options->hot);
-    if (rv == 0 && writes) rv = set_rules(cli, kind, options->days, expiry.now);
+    if (rv == 0 && writes) rv = set_rules(cli, kind, options->days, expiry);
     return rv != 0 ? rv : print_rules(cli->link, amount);
 }
 
@@ -145,10 +147,9 @@ const struct command COMMAND_ORG_KEEP = {
     .details =
         "Without an argument, the command applies to both channels and direct messages. To "
         "override the default for one chat, use `parley retention`. What a shorter default removes "
-        "is "
-        "first hidden for 7 days, in which --undo or any longer default brings it back. --hot-days "
-        "deletes nothing: "
-        "moved messages stay readable. `groups` is an alias of `channels`.",
+        "is first hidden for 7 days, in which --undo or any longer default brings it back. "
+        "--hot-days deletes nothing: moved messages stay readable. `groups` is an alias of "
+        "`channels`.",
     .example =
         "parley org retention direct --days 365\n"
         "parley org retention --hot-days 90",

@@ -116,6 +116,12 @@ static int op_retention_set(struct rpc *rpc)
     if (is_dm)
         return rpc_fail(rpc, FAULT_DENIED,
                         "only an operator can set the retention of a group direct message");
+    /* A request cannot name a size limit, so a return to the earlier period restores that too. */
+    struct retention_undo undo;
+    err = retention_read(rpc->task, chat, &(struct retention){0}, &undo);
+    if (err != 0) return err;
+    if (undo.policy.days == policy.days && undo.policy.forever == policy.forever)
+        policy = undo.policy;
     return retention_set(rpc->task, chat, policy, false);
 }
 

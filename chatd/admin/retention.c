@@ -292,7 +292,10 @@ static int try_set(struct task *task, struct slice stream, struct retention poli
 {
     struct db_txn *txn = db_txn(task, stream);
     retention_put(txn, policy);
-    if (now) db_drop(txn, slice_str(KEEP_UNDO));
+    if (now) {
+        db_drop(txn, slice_str(KEEP_UNDO));
+        db_drop(txn, slice_str(KEEP_PAUSE));
+    }
     int err = !now && retention_has_undo(task, stream) ? save_undo(txn, policy) : 0;
     return err != 0 ? err : db_decide(txn);
 }

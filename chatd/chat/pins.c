@@ -30,7 +30,7 @@ struct pin {
 };
 
 /* Which events to read. The snapshot must keep the pins that retention has only hidden. */
-enum reach { REACH_SHOWN, REACH_HOT, REACH_ALL };
+enum scope { SCOPE_SHOWN, SCOPE_HOT, SCOPE_ALL };
 
 static struct pin *pins_array(const struct pins *pins)
 {
@@ -53,7 +53,7 @@ static size_t bytes_through(struct slice seqs, seq_t last)
 
 /* Call `each` for the events at `seqs`, which is a list of u64 in ascending order. Events in a lost
  * piece of cold history are skipped. */
-static int read_events(struct pins *pins, struct slice seqs, enum reach reach, pin_each each,
+static int read_events(struct pins *pins, struct slice seqs, enum scope scope, pin_each each,
                        void *arg)
 {
     const struct task_block *mark = task_mark(pins->task);
@@ -62,8 +62,8 @@ static int read_events(struct pins *pins, struct slice seqs, enum reach reach, p
         if (by_piece) bytes = bytes_through(seqs, cold_piece_last(get_u64(seqs.data)));
         struct store_query query = query_page(STORE_PICKED, pins->chat, PICKS_MAX);
         query.picks = slice_range(seqs, 0, bytes);
-        query.hot_only = reach == REACH_HOT;
-        query.with_hidden = reach != REACH_SHOWN;
+        query.hot_only = scope == SCOPE_HOT;
+        query.with_hidden = scope != SCOPE_SHOWN;
         int err = pins->read(pins->arg, &query);
         if (err == ERR_COLD_LOST) {
             if (by_piece) seqs = slice_from(seqs, bytes);
@@ -93,17 +93,17 @@ static void skip_erased(void *arg, const struct record_view *event)
     if (!(event->flags & RECORD_ERASED)) filter->each(filter->arg, event);
 }
 
-static int read_live(struct pins *pins, enum reach reach, pin_each each, void *arg)
+static int read_live(struct pins *pins, enum scope scope, pin_each each, void *arg)
 {
     struct buf *seqs = task_buf(pins->task);
     for (size_t i = 0; i < pins_count(pins); i++)
         buf_u64(seqs, pins_array(pins)[i].seq);
-    return read_events(pins, buf_bytes(seqs), reach, skip_erased, &(struct live_filter){each, arg});
+    return read_events(pins, buf_bytes(seqs), scope, skip_erased, &(struct live_filter){each, arg});
 }
 
 int pins_read(struct pins *pins, pin_each each, void *arg)
 {
-    return read_live(pins, REACH_SHOWN, each, arg);
+    return read_live(pins, SCOPE_SHOWN, each, arg);
 }
 
 /* ---- reducing the events to the pins in effect ---- */
@@ -152,7 +152,7 @@ static void keep_survivor(void *arg, const struct record_view *event)
 static int drop_erased(struct pins *pins)
 {
     struct survivors list = {pins_array(pins), .count = pins_count(pins)};
-    int err = read_live(pins, REACH_HOT, keep_survivor, &list);
+    int err = read_live(pins, SCOPE_HOT, keep_survivor, &list);
     if (err != 0) return err;
     size_t excess = list.kept > LISTED_MAX ? list.kept - LISTED_MAX : 0;
     pins->found->len = (list.kept - excess) * sizeof(struct pin);
@@ -284,7 +284,7 @@ static int collect(struct pins *pins, struct slice seqs)
     while (seqs.len > 0 && get_u64(seqs.data) <= pins->through)
         seqs = slice_from(seqs, sizeof(seq_t));
     if (err == 0)
-        err = read_events(pins, seqs, pins->hot_only ? REACH_HOT : REACH_ALL, add_event, pins);
+        err = read_events(pins, seqs, pins->hot_only ? SCOPE_HOT : SCOPE_ALL, add_event, pins);
     if (err != 0 || pins->lacks_cold) return err != 0 ? err : ERR_COLD;
     drop_superseded(pins);
     if (pins->skipped_lost) return 0; /* The operator may yet restore that piece. */
@@ -309,9 +309,16 @@ int pins_are_full(struct pins *pins, seq_t message, bool *full)
     if (err != 0 || seqs.len < SNAPSHOT_FROM_EVENTS * sizeof(seq_t)) return err;
     err = collect(pins, seqs);
     if (err == 0 && pins_count(pins) >= PINNED_MAX) err = drop_erased(pins);
+    if (err != 0 || pins_count(pins) < PINNED_MAX) return err;
+    /* Nobody can unpin a message that retention has hidden, so its pin does not count. */
+    struct store_query shown = {STORE_HEAD, .stream = pins->chat};
+    err = pins->read(pins->arg, &shown);
     if (err != 0) return err;
-    for (size_t i = 0; i < pins_count(pins); i++)
+    size_t shown_count = 0;
+    for (size_t i = 0; i < pins_count(pins); i++) {
         if (pins_array(pins)[i].message == message) return 0;
-    *full = pins_count(pins) >= PINNED_MAX;
+        shown_count += pins_array(pins)[i].message >= shown.head.first;
+    }
+    *full = shown_count >= PINNED_MAX;
     return 0;
 }

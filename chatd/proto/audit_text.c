@@ -107,7 +107,7 @@ static const struct line {
     {"ldap.sync", NULL, "synced the accounts with the company directory {how}"},
     {"user.sync", NULL, "updated the profile of {on} from the company directory"},
     {"import", NULL, "imported an archive from {how}"},
-    {"keep", "as all chats", "reset the retention of {on} to the default"},
+    {"keep", "as all chats", "reset the retention of {on} to the default{how}"},
     {"keep", NULL, "set the retention of {on} to {how}"},
     {"usergroup.set", NULL, "saved the user group {how}"},
     {"usergroup.delete", NULL, "deleted the user group {how}"},

@@ -17,9 +17,9 @@
  * stream, oldest first, so every record is read once for it. The oldest piece goes when the others
  * are enough: at least KEEP_BYTES stay, and at most 1/PIECES more.
  *
- * Undo: while a shortened policy can be undone, a look finds two boundaries. It hides what the
- * policy does not keep, and trims only what none of the earlier ones keeps. The first boundary also
- * moves back, so a longer policy shows the records again.
+ * Undo: while a shortened policy can be undone, the leader computes two boundaries. It hides what
+ * the policy does not keep, and trims only what none of the earlier policies keeps. The first
+ * boundary can also move back, so a longer policy shows the records again.
  *
  * Failure: what goes wrong ends the look; the next one begins anew. */
 #include <stdio.h>
@@ -78,7 +78,7 @@ struct look {
     bool outdated;  /* Rules have changed since it began. */
     bool hides;     /* Records are hidden, or may have to be. */
     bool suspended; /* By a hold or a pause: hidden records may return, but no others go. */
-    bool partial;   /* The policy may keep less than was found, so no hidden records return. */
+    bool partial;   /* The rule or the bucket was unavailable, so do not unhide any records. */
     bool may_wait;  /* Its queries may wait for the bucket. */
     struct piece pieces[PIECES_MAX];
     unsigned pieces_count;
@@ -475,7 +475,8 @@ static void rules_read(struct part_keep *keep, struct slice rows)
     page_ask(keep, (struct slice){NULL, 0});
 }
 
-/* Find the value of the attribute <kind><prefix> that is about the stream. Empty: there is none. */
+/* Return the value of the attribute <kind><prefix> whose prefix matches the stream's name, or an
+ * empty slice. */
 static struct slice rule_of(const struct sweep *sweep, const char *kind, struct slice stream)
 {
     for (struct reader r = reader_of(buf_bytes(&sweep->rules)); reader_left(&r) > 0;) {
@@ -501,12 +502,13 @@ static void pieces_read(struct look *look, struct slice value)
 }
 
 /* Widen the limits for trimming to the earlier ones that have not lapsed. A rule's list says
- * nothing about sizes. */
-static void undo_read(struct look *look, struct slice list, bool of_rule, uint64_t now_ms)
+ * nothing about sizes. An entry that has lapsed by `hiding_ms` only delays the trim. */
+static void undo_read(struct look *look, struct slice list, bool of_rule, uint64_t now_ms,
+                      uint64_t hiding_ms)
 {
     struct reader r = reader_of(list);
     for (struct keep_undo undo; keep_undo_next(&r, now_ms, &undo);) {
-        look->hides = true;
+        look->hides |= undo.until_ms > hiding_ms;
         look->trim.ms = keep_longer(look->trim.ms, undo.ms);
         if (!of_rule) look->trim.bytes = keep_longer(look->trim.bytes, undo.bytes);
     }
@@ -528,6 +530,7 @@ static void bounds_begin(struct part_keep *keep, struct slice undo, struct slice
 {
     struct look *look = &keep->look;
     struct slice stream = buf_bytes(&look->stream), rule_undo = {NULL, 0};
+    uint64_t hiding_ms = now_ms != 0 ? now_ms : (uint64_t)clock_now(keep->part);
     look->head = keep->query.head;
     look->hides = look->head.shown != 0;
     /* An undo should not have to wait for the sweep. */
@@ -544,13 +547,11 @@ static void bounds_begin(struct part_keep *keep, struct slice undo, struct slice
         look->trim = (struct bound){0};
         if (!look->hides) look->hide = look->trim;
     } else {
-        undo_read(look, undo, false, now_ms);
-        undo_read(look, rule_undo, true, now_ms);
+        undo_read(look, undo, false, now_ms, hiding_ms);
+        undo_read(look, rule_undo, true, now_ms, hiding_ms);
     }
     bound_begin(keep, &look->trim, times, now_ms);
-    if (look->hides)
-        bound_begin(keep, &look->hide, times,
-                    now_ms != 0 ? now_ms : (uint64_t)clock_now(keep->part));
+    if (look->hides) bound_begin(keep, &look->hide, times, hiding_ms);
 }
 
 static void policy_done(struct store_query *query, int err)

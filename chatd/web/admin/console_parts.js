@@ -131,8 +131,8 @@ export const retentionChoices = (current) =>
 /** @param {number} days */
 export const retentionWarning = (days) =>
     tn(
-        'Messages older than {n} day will be deleted permanently.',
-        'Messages older than {n} days will be deleted permanently.',
+        'Messages older than {n} day will be deleted.',
+        'Messages older than {n} days will be deleted.',
         days,
     );
 

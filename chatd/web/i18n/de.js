@@ -897,9 +897,9 @@ export default {
         'Nachrichten aus der Zeit vor dem Zurücksetzen deiner Verschlüsselung sind nicht lesbar.',
     'Messages in a channel, or in your direct messages with a person':
         'Nachrichten in einem Channel oder in deinen Direktnachrichten mit einer Person',
-    'Messages older than {n} days will be deleted permanently.': {
-        one: 'Nachrichten, die älter als {n} Tag sind, werden endgültig gelöscht.',
-        other: 'Nachrichten, die älter als {n} Tage sind, werden endgültig gelöscht.',
+    'Messages older than {n} days will be deleted.': {
+        one: 'Nachrichten, die älter als {n} Tag sind, werden gelöscht.',
+        other: 'Nachrichten, die älter als {n} Tage sind, werden gelöscht.',
     },
     'Messages sent while your account was deactivated cannot be read.':
         'Nachrichten aus der Zeit, in der dein Konto deaktiviert war, sind nicht lesbar.',

@@ -885,9 +885,9 @@ export default {
         'No se pueden leer los mensajes anteriores al restablecimiento de tu cifrado.',
     'Messages in a channel, or in your direct messages with a person':
         'Mensajes de un canal o de tus mensajes directos con una persona',
-    'Messages older than {n} days will be deleted permanently.': {
-        one: 'Los mensajes de más de {n} día se eliminarán definitivamente.',
-        other: 'Los mensajes de más de {n} días se eliminarán definitivamente.',
+    'Messages older than {n} days will be deleted.': {
+        one: 'Los mensajes de más de {n} día se eliminarán.',
+        other: 'Los mensajes de más de {n} días se eliminarán.',
     },
     'Messages sent while your account was deactivated cannot be read.':
         'No se pueden leer los mensajes enviados mientras tu cuenta estaba desactivada.',

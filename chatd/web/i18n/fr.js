@@ -898,9 +898,9 @@ export default {
         'Les messages antérieurs à la réinitialisation de votre chiffrement sont illisibles.',
     'Messages in a channel, or in your direct messages with a person':
         'Messages d’un canal ou de vos messages directs avec une personne',
-    'Messages older than {n} days will be deleted permanently.': {
-        one: 'Les messages de plus de {n} jour seront définitivement supprimés.',
-        other: 'Les messages de plus de {n} jours seront définitivement supprimés.',
+    'Messages older than {n} days will be deleted.': {
+        one: 'Les messages de plus de {n} jour seront supprimés.',
+        other: 'Les messages de plus de {n} jours seront supprimés.',
     },
     'Messages sent while your account was deactivated cannot be read.':
         'Les messages envoyés pendant que votre compte était désactivé sont illisibles.',

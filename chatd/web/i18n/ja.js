@@ -877,8 +877,8 @@ export default {
         '暗号化をリセットする前のメッセージは読めません。',
     'Messages in a channel, or in your direct messages with a person':
         'チャンネル内、または特定の人とのダイレクトメッセージ',
-    'Messages older than {n} days will be deleted permanently.': {
-        other: '{n}日より前のメッセージは完全に削除されます。',
+    'Messages older than {n} days will be deleted.': {
+        other: '{n}日より前のメッセージは削除されます。',
     },
     'Messages sent while your account was deactivated cannot be read.':
         'アカウントが無効だった間に送信されたメッセージは読めません。',

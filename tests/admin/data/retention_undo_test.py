@@ -74,6 +74,7 @@ class RetentionUndo(MonthlyCase):
         self.shorten()
         self.assertEqual(self.bob.ask("send", c=self.chat, key="d", k="del", re=deleted)["t"], "DENIED")
         self.alice.send(self.chat, k="del", re=deleted)
+        self.assertEqual(cli("user", "erase", "--dry-run", "--json", "u/bob").ok().json["messages"], 1)
         cli("user", "erase", "--yes", "u/bob").ok()
         self.undo()
         self.assertEqual(self.texts(), {"kept", None})

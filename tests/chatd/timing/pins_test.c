@@ -177,3 +177,15 @@ Test(pins, a_full_chat_refuses_a_pin_until_one_is_gone)
     pin(last, true);
     cr_expect_eq(json_array_size(listed()), PINNED_MAX);
 }
+
+Test(pins, pins_that_retention_has_hidden_do_not_count)
+{
+    char chat[TEXT_BYTES];
+    snprintf(chat, sizeof(chat), "%s", said(&response, "c"));
+    for (int i = 0; i < PINNED_MAX; i++)
+        pin(say_hi(), true);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "retention %s --bytes 2000 --yes", chat), 0);
+    cluster_advance(20 * PAUSE_MS);
+    cr_assert_lt(json_array_size(listed()), PINNED_MAX);
+    pin(say_hi(), true);
+}

@@ -151,7 +151,48 @@ Test(retention_week, a_chat_keeps_its_week_when_it_leaves_or_joins_the_default)
     cr_expect(eq(int, messages(), 3));
 }
 
-Test(retention_week, a_copy_from_a_backup_follows_the_policy_after_a_day_and_can_be_deleted)
+static bool prints(const char *command, const char *text)
+{
+    char *output;
+    cr_assert_eq(cluster_parley(&cluster, &output, "%s", command), 0, "%s", output);
+    bool found = strstr(output, text) != NULL;
+    free(output);
+    return found;
+}
+
+Test(retention_week, only_the_default_can_end_its_own_week_and_the_audit_log_says_so)
+{
+    PARLEY("org retention --days 30 --yes");
+    cr_expect_eq(cluster_parley(&cluster, NULL, "retention %s --now --yes", chat), 1);
+    PARLEY("org retention --now --yes");
+    cr_expect(prints("audit", "30 days (--now)"));
+    PARLEY("retention %s --days 5 --yes", chat);
+    PARLEY("retention %s --undo", chat);
+    cr_expect(prints("audit", "(--undo)"));
+}
+
+Test(retention_week, an_undo_in_the_console_restores_the_size_limit)
+{
+    char command[128];
+    PARLEY("retention %s --days 90 --bytes 777777 --now --yes", chat);
+    must("ann#", "retention.set", "'c':'$C','days':30");
+    must("ann#", "retention.set", "'c':'$C','days':90");
+    snprintf(command, sizeof(command), "retention %s", chat);
+    cr_expect(prints(command, "90 days, the last 777777 bytes"));
+}
+
+Test(retention_week, hidden_events_after_a_backup_do_not_count_as_lost)
+{
+    PARLEY("backup %s/backups", cluster.dir.path);
+    must("ann#", "send", MESSAGE ",'key':'later'");
+    jump(INT64_C(5) * DAY_MS);
+    PARLEY("retention %s --days 1 --yes", chat);
+    cr_assert(eq(int, messages(), 0));
+    PARLEY("chat restore %s/backups %s --title Copy", cluster.dir.path, chat);
+}
+
+/* Point `chat` to a copy that has all three messages, and a policy that keeps only one. */
+static void restore_copy(void)
 {
     PARLEY("backup %s/backups", cluster.dir.path);
     PARLEY("retention %s --days 30 --now --yes", chat);
@@ -165,6 +206,19 @@ Test(retention_week, a_copy_from_a_backup_follows_the_policy_after_a_day_and_can
     cr_assert_not_null(row);
     snprintf(chat, sizeof(chat), "%s", json_string_value(json_object_get(row, "c")));
     PARLEY("chat unarchive %s", chat);
+}
+
+Test(retention_week, now_ends_the_pause_of_a_copy)
+{
+    restore_copy();
+    PARLEY("retention %s --days 30 --now --yes", chat);
+    cluster_advance(10 * 1000);
+    cr_expect(eq(int, messages(), 1));
+}
+
+Test(retention_week, a_copy_from_a_backup_follows_the_policy_after_a_day_and_can_be_deleted)
+{
+    restore_copy();
     pass_hours(23);
     cr_expect(eq(int, messages(), 3));
     pass_hours(1);
