@@ -31,9 +31,7 @@ json_t *set_aside_list(const char *dir)
     while (folder.len > 1 && dir[folder.len - 1] == '/')
         folder.len--;
     add_siblings(paths, folder);
-    if (slice_is(folder, "/var/lib/parley")) {
-        add_siblings(paths, slice_str("/etc/parley"));
-        add_siblings(paths, slice_str("/var/backups/parley/parley"));
-    }
+    /* Never look in the backup folder. It may be a network mount, which can hang the node. */
+    if (slice_is(folder, "/var/lib/parley")) add_siblings(paths, slice_str("/etc/parley"));
     return paths;
 }
