@@ -79,9 +79,12 @@ static void extend(X509 *x509, X509 *issuer, int what, const char *value)
 }
 
 /* Create a certificate for `key` with a random serial number. Its validity starts an hour before
- * `now_ms`, to allow for clock skew. */
-static X509 *certificate_new(EVP_PKEY *key, int64_t now_ms, int64_t until_ms)
+ * `now_ms`, to allow for clock skew. It starts no later than that of `old`, if there is one,
+ * because a clock that is far ahead also triggers a renewal. */
+static X509 *certificate_new(EVP_PKEY *key, const X509 *old, int64_t now_ms, int64_t until_ms)
 {
+    int64_t from_ms = now_ms - HOUR_MS;
+    if (old != NULL && cert_from_ms(old) < from_ms) from_ms = cert_from_ms(old);
     uint8_t serial[SERIAL_BYTES];
     X509 *x509 = X509_new();
     CHECK(x509 != NULL && X509_set_version(x509, X509_VERSION_3) == 1);
@@ -92,7 +95,7 @@ static X509 *certificate_new(EVP_PKEY *key, int64_t now_ms, int64_t until_ms)
     BIGNUM *number = BN_bin2bn(serial, sizeof(serial), NULL);
     CHECK(BN_to_ASN1_INTEGER(number, X509_get_serialNumber(x509)) != NULL);
     BN_free(number);
-    CHECK(ASN1_TIME_set(X509_getm_notBefore(x509), (time_t)((now_ms - HOUR_MS) / 1000)) != NULL);
+    CHECK(ASN1_TIME_set(X509_getm_notBefore(x509), (time_t)(from_ms / 1000)) != NULL);
     CHECK(ASN1_TIME_set(X509_getm_notAfter(x509), (time_t)(until_ms / 1000)) != NULL);
     CHECK(X509_set_pubkey(x509, key) == 1);
     return x509;
@@ -121,7 +124,7 @@ static EVP_PKEY *key_new(void)
 static X509 *authority_make(EVP_PKEY *key, uint64_t days, int64_t now_ms)
 {
     char name[64];
-    X509 *x509 = certificate_new(key, now_ms, now_ms + (int64_t)days * DAY_MS);
+    X509 *x509 = certificate_new(key, NULL, now_ms, now_ms + (int64_t)days * DAY_MS);
     const uint8_t *serial = ASN1_STRING_get0_data(X509_get0_serialNumber(x509));
     snprintf(name, sizeof(name), "Parley authority %02x%02x%02x%02x", serial[0], serial[1],
              serial[2], serial[3]);
@@ -236,7 +239,8 @@ int authority_open(const char *dir, int64_t now_ms, struct authority *out)
 
 int authority_extend(const struct authority *authority, const char *path, int64_t now_ms)
 {
-    X509 *x509 = certificate_new(authority->key, now_ms, now_ms + AUTHORITY_DAYS * DAY_MS);
+    X509 *x509 =
+        certificate_new(authority->key, authority->x509, now_ms, now_ms + AUTHORITY_DAYS * DAY_MS);
     CHECK(X509_set_subject_name(x509, X509_get_subject_name(authority->x509)) == 1);
     CHECK(X509_set_issuer_name(x509, X509_get_subject_name(x509)) == 1);
     for (int i = 0; i < X509_get_ext_count(authority->x509); i++)
@@ -302,11 +306,17 @@ void authority_role(enum cert_role role, unsigned node, char alt[ALT_BYTES])
 int authority_sign(const struct authority *authority, const char *dir,
                    const struct certificate *wanted, int64_t now_ms)
 {
+    return authority_renew(authority, dir, wanted, NULL, now_ms);
+}
+
+int authority_renew(const struct authority *authority, const char *dir,
+                    const struct certificate *wanted, const X509 *old, int64_t now_ms)
+{
     char path[PATH_BYTES];
     int64_t until_ms = now_ms + (int64_t)wanted->days * DAY_MS,
             last_ms = cert_until_ms(authority->x509);
     EVP_PKEY *key = key_new();
-    X509 *x509 = certificate_new(key, now_ms, until_ms < last_ms ? until_ms : last_ms);
+    X509 *x509 = certificate_new(key, old, now_ms, until_ms < last_ms ? until_ms : last_ms);
     if (!is_file_name(wanted->name) || !set_name(x509, wanted->name)) {
         X509_free(x509);
         EVP_PKEY_free(key);

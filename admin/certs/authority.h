@@ -1,5 +1,5 @@
 /* admin/certs/authority.h -- a cluster's certificate authority (CA). Every machine gets a copy of
- * the CA certificate, ca.pem. The CA key, ca.key, signs certificates and is not distributed.
+ * the CA certificate, ca.pem. The CA key, ca.key, is on each machine that renews certificates.
  *
  * In all functions, `now_ms` is the wall clock time, and `dir` is an existing directory ("" means
  * the current one). Existing files are never changed, and partially written ones are removed.
@@ -50,5 +50,8 @@ void authority_role(enum cert_role role, unsigned node, char alt[ALT_BYTES]);
 /* Generate a key, issue a certificate for it, and write both to NAME.pem in `dir`. */
 MUST_CHECK int authority_sign(const struct authority *authority, const char *dir,
                               const struct certificate *wanted, int64_t now_ms);
+/* The same, but the validity starts no later than that of `old`, unless `old` is NULL. */
+MUST_CHECK int authority_renew(const struct authority *authority, const char *dir,
+                               const struct certificate *wanted, const X509 *old, int64_t now_ms);
 
 #endif /* ADMIN_CERTS_AUTHORITY_H_ */

@@ -106,9 +106,11 @@ static int reissue(struct renewal *renewal, const char *path, const X509 *old, c
     if (mkdtemp(drafts) == NULL)
         return cli_fail(EXIT_FAILED, "cannot write to %s: %s", renewal->folder, strerror(errno));
     snprintf(draft, sizeof(draft), "%s/%s.pem", drafts, name);
-    int rv =
-        authority_sign(&renewal->authority, drafts,
-                       &(struct certificate){name, alt, renewal->options->days}, renewal->now_ms);
+    unsigned node;
+    /* Browsers limit the total lifetime, so an HTTPS certificate cannot keep its old start. */
+    const X509 *start = cert_role(old, &node) == CERT_NONE ? NULL : old;
+    const struct certificate wanted = {name, alt, renewal->options->days};
+    int rv = authority_renew(&renewal->authority, drafts, &wanted, start, renewal->now_ms);
     if (rv == 0) rv = install_like(draft, path);
     (void)cli_remove_tree(drafts);
     if (rv != 0) return rv;
@@ -127,6 +129,12 @@ static bool has_own_key(const char *path, X509 *x509)
     char why[CERT_WHY_BYTES];
     EVP_PKEY *key = NULL;
     bool matches = cert_read_key(path, &key, why) == 0 && X509_check_private_key(x509, key) == 1;
+    if (matches) {
+        /* That compared only the public key, which anyone can copy into a key file. */
+        EVP_PKEY_CTX *context = EVP_PKEY_CTX_new(key, NULL);
+        matches = context != NULL && EVP_PKEY_pairwise_check(context) == 1;
+        EVP_PKEY_CTX_free(context);
+    }
     EVP_PKEY_free(key);
     ERR_clear_error();
     return matches;

@@ -28,9 +28,16 @@ class Renew(ClusterCase):
         cli("cert", "renew", "machine", "--extend-ca", env=later).want("both copies", 0, "renewed machine/ca.pem")
         cli("cert", "show", "machine/front.pem", env=later).want("the full lifetime", 0, "397 days")
         run("openssl", "verify", "-CAfile", "machine/ca.pem", "machine/front.pem", env=later).ok()
-        cli("cert", "renew", "machine", "--extend-ca").want("the clock was ahead", 0, "renewed machine/front.pem")
-        for name in "front.pem", "machine/front.pem":
+        for name in "front.pem", "machine/front.pem":  # Peers whose clocks are behind accept them too.
             run("openssl", "verify", "-CAfile", "machine/ca.pem", name).ok()
+
+    def test_certificates_that_are_not_valid_yet_are_renewed(self):
+        os.mkdir("machine")
+        later = clock_at("+30d")
+        cli("ca", "init", "--dir", "machine", env=later).ok()
+        cli("cert", "new", "front", "--role", "front-end", "--dir", "machine", env=later).ok()
+        cli("cert", "renew", "machine", "--dir", "machine", "--extend-ca").want("the clock was ahead", 0, "renewed")
+        run("openssl", "verify", "-CAfile", "machine/ca.pem", "machine/front.pem").ok()
 
     def test_a_certificate_without_its_own_key_gets_no_new_one(self):
         cli("cert", "new", "anna", "--days", 10, "--role", "operator").ok()
@@ -38,6 +45,16 @@ class Renew(ClusterCase):
         Path("front.pem").write_text(mixed)
         renew().want("another role's certificate", 1, "front.pem lacks its private key")
         self.assertEqual(Path("front.pem").read_text(), mixed)
+
+    def test_a_key_with_a_copied_public_point_gets_no_new_certificate(self):
+        cli("cert", "new", "anna", "--days", 10, "--role", "operator").ok()
+        for name in "anna", "front":
+            run("openssl", "ec", "-in", f"{name}.pem", "-outform", "DER", "-out", f"{name}.der").ok()
+        point = 65  # The key file ends with the public point.
+        Path("mixed.der").write_bytes(Path("front.der").read_bytes()[:-point] + Path("anna.der").read_bytes()[-point:])
+        key = run("openssl", "pkey", "-inform", "DER", "-in", "mixed.der").ok().stdout
+        Path("front.pem").write_text(run("openssl", "x509", "-in", "anna.pem").stdout + key)
+        renew().want("another role's public key", 1, "front.pem lacks its private key")
 
     def test_an_https_certificate_is_renewed_for_the_same_hosts(self):
         cli("cert", "new", "web", "--days", 5, "--host", "chat.example.org,192.0.2.1,::1").ok()
