@@ -45,8 +45,9 @@ int64_t node_clock_now(void *node)
 static int64_t newest_entry_ms(const struct node *node)
 {
     int64_t newest_ms = 0;
-    for (unsigned i = 0; i < node->local.parts_count; i++)
-        newest_ms = MAX(newest_ms, store_facts(part_store(node->local.parts[i]))->time_ms);
+    for (unsigned i = 0; node->member.parts != NULL && i < node->identity.parts_count; i++)
+        if (node->member.parts[i] != NULL)
+            newest_ms = MAX(newest_ms, store_facts(part_store(node->member.parts[i]))->time_ms);
     return newest_ms;
 }
 
@@ -109,7 +110,7 @@ static void share(struct node *node)
 {
     struct node_clock *clock = &node->member.clock;
     seen_save_time(node->past.seen, clock->trusted, clock->times.backdated);
-    clock->shared_from_ms = clock->times.backdated.from_ms;
+    clock->shared = clock->times.backdated;
     for (unsigned i = 0; node->member.links != NULL && i < node->local.partners_count; i++)
         node_clock_tell(node, links_peer_id(node->member.links, node->local.partners[i]));
 }
@@ -147,7 +148,9 @@ void node_clock_tick(struct node *node)
     clock->times.expiry_ms = MIN(clock->trusted.ms, clocks_ms);
     clock->held_ms = clock->trusted.ms == 0 ? 0 : (uint64_t)(clocks_ms - clock->times.expiry_ms);
     set_believed_range(node, clocks_ms);
-    bool urgent = clock->shared_ms == 0 || clock->shared_from_ms != clock->times.backdated.from_ms;
+    struct backdated period = clock->times.backdated;
+    bool urgent = clock->shared_ms == 0 || period.from_ms != clock->shared.from_ms ||
+                  period.until_ms > clock->shared.until_ms + DAY_MS;
     if (!urgent && now_ms - clock->shared_ms < SHARE_MS) return;
     clock->shared_ms = now_ms;
     share(node);

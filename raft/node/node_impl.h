@@ -53,7 +53,7 @@ struct node_clock {
     struct time_limits times;
     uint64_t held_ms;              /* How far times.expiry_ms is behind the clocks. */
     uint64_t passed_ms, shared_ms; /* When it was last advanced, and last saved and sent. */
-    int64_t shared_from_ms;        /* times.backdated.from_ms, as last saved and sent. */
+    struct backdated shared;       /* times.backdated, as last saved and sent. */
     bool guessed;                  /* It rests on nothing but this node's clock. */
 };
 

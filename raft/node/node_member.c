@@ -160,8 +160,8 @@ int member_open(struct node *node, char *why, size_t why_bytes)
     node->member.monitor = monitor_create(node->env, node->diag, node->config.cold_bucket);
     int err = 0;
     if (node->past.seen == NULL) err = past_load(node, why, why_bytes);
-    if (err == 0) node_clock_open(node);
     if (err == 0) err = local_open_parts(node, why, why_bytes);
+    if (err == 0) node_clock_open(node); /* It needs the partitions' newest timestamp. */
     if (err == 0) err = log_open(node, why, why_bytes);
     if (err == 0) err = parts_start(node, why, why_bytes);
     if (err == 0) node_cold_open(node);

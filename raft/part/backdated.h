@@ -15,12 +15,12 @@ struct backdated {
     int64_t until_ms; /* The clocks' time when the last one was given. */
 };
 
-/* Join two periods that overlap, or else keep the later one. */
+/* Extend `period` to cover `other`. The records between two periods then expire late, which is
+ * better than dropping the first period and expiring its records early. */
 static inline void backdated_merge(struct backdated *period, struct backdated other)
 {
-    if (other.until_ms < period->from_ms) return;
-    if (other.from_ms > period->until_ms || other.from_ms < period->from_ms)
-        period->from_ms = other.from_ms;
+    if (other.until_ms == 0) return;
+    if (period->until_ms == 0 || other.from_ms < period->from_ms) period->from_ms = other.from_ms;
     if (other.until_ms > period->until_ms) period->until_ms = other.until_ms;
 }
 

@@ -470,6 +470,19 @@ Test(grid_keep, a_record_from_after_a_long_downtime_does_not_expire_early)
     grid_tear_down(&grid);
 }
 
+Test(grid_keep, a_second_long_downtime_does_not_expire_the_records_of_the_first_early)
+{
+    set_up_with_a_week_of_retention(1);
+    set_policy("s", KEEP_MS, "7776000000"); /* 90 days. */
+    restart_later((int64_t)60 * DAY_MS);
+    pass_hours(6 * 24);
+    append("s", 100);
+    restart_later((int64_t)30 * DAY_MS);
+    pass_hours(5 * 24);
+    cr_expect_eq(kept_of("s").first, 2, "the second record is only 41 days old");
+    grid_tear_down(&grid);
+}
+
 static bool always_confirms(int64_t wall_ms)
 {
     (void)wall_ms;
