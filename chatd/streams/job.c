@@ -2,6 +2,7 @@
 #include "chatd/streams/job.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "chatd/db/cluster.h"
 #include "chatd/streams/deletion.h"
@@ -40,7 +41,9 @@ static int round_save(struct task *task, struct round *round)
     db_set(txn, slice_str(CATALOG_ROUND), buf_bytes(value));
     int err = app_txn_commit(txn);
     round->version = txn->outcome.version;
-    round->clock.nodes_ms = txn->outcome.time_ms;
+    /* Timestamps are backdated while the nodes doubt their clocks. Keys that were marked with such
+     * a time would expire as soon as the doubt ends. */
+    round->clock.nodes_ms = MAX(txn->outcome.time_ms, client_time_ms(task->client));
     return err;
 }
 

@@ -3,6 +3,9 @@
 
 #include "chatd/streams/catalog.h"
 
+/* More than the nodes' time can be behind (raft/node/node_clock.c). */
+enum { AHEAD_MS_MAX = 7 * 24 * 3600 * 1000 };
+
 struct mark {
     index_t index;
     int64_t time_ms;
@@ -91,6 +94,13 @@ static index_t expire_marks(struct expiry *expiry, struct key_clock clock)
     return forget;
 }
 
+/* Correct the marks from a clock that was far ahead, or their keys would fill the quota. */
+static void correct_marks(struct expiry *expiry, int64_t now_ms)
+{
+    for (unsigned i = 0; i < expiry->marks_count; i++)
+        if (expiry->marks[i].time_ms - now_ms > AHEAD_MS_MAX) expiry->marks[i].time_ms = now_ms;
+}
+
 static void add_mark(struct expiry *expiry, const struct stream_head *head, int64_t now_ms)
 {
     unsigned count = expiry->marks_count;
@@ -98,8 +108,7 @@ static void add_mark(struct expiry *expiry, const struct stream_head *head, int6
     if (count == KEY_EXPIRY_MARKS_MAX) return;
     if (newest.last == head->last && newest.rejected_count == expiry->rejected_count) return;
     expiry->marks[expiry->marks_count++] =
-        (struct mark){head->index, head->time_ms > now_ms ? head->time_ms : now_ms, head->last,
-                      head->ordinal, expiry->rejected_count};
+        (struct mark){head->index, now_ms, head->last, head->ordinal, expiry->rejected_count};
 }
 
 struct db_txn *key_expiry_txn(struct task *task, const struct store_query *query,
@@ -107,8 +116,10 @@ struct db_txn *key_expiry_txn(struct task *task, const struct store_query *query
 {
     if (query->head.ordinal == 0 && rejected_count == 0) return NULL;
     struct expiry expiry = expiry_of(query);
+    int64_t now_ms = query->head.time_ms > clock.nodes_ms ? query->head.time_ms : clock.nodes_ms;
+    correct_marks(&expiry, now_ms);
     index_t forget = expire_marks(&expiry, clock);
-    add_mark(&expiry, &query->head, clock.nodes_ms);
+    add_mark(&expiry, &query->head, now_ms);
 
     struct buf *value = task_buf(task);
     buf_varint(value, rejected_count);
