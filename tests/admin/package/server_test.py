@@ -464,6 +464,22 @@ class Server(unittest.TestCase):
                 self.assertRaises(server.Failure, server.renew_web_certificate, "chat.example.org", "https://ca", "")
             self.assertEqual(seen.read_text(), used)
 
+    def test_a_renewal_fails_unless_every_error_was_repaired(self):
+        server = self.server
+        server.AUTHORITY.mkdir()
+        server.run("parley", "ca", "init", "--dir", server.AUTHORITY)
+        shutil.copy(server.AUTHORITY / "ca.pem", server.TRUSTED)
+        server.save({"machine": "1"})
+        server.write = lambda path, text, **_: path.write_text(text)
+        server.RELOAD_PENDING.parent.mkdir(parents=True, exist_ok=True)
+        server.renew_internal_certificates()
+        damaged = (server.ETC / "node1.pem").read_text()[:200]
+        for path in server.ETC / "node1.pem", server.WEB_CERTIFICATE:
+            path.write_text(damaged)
+        server.renew_internal_certificates()
+        (server.ETC / "viewer.pem").write_text(damaged)
+        self.assertRaisesRegex(server.Failure, "viewer.pem", server.renew_internal_certificates)
+
     def test_a_refused_recovery_puts_the_data_back(self):
         server, real = self.server, self.server.attempt
         server.attempt = lambda *words: real("true") if words[0] == "systemctl" else real(*words)

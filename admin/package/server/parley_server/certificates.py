@@ -2,10 +2,11 @@
 import re
 import shutil
 import ssl
+import subprocess
 from pathlib import Path
 
 from .files import own_number, read, scratch_folder, write
-from .paths import AUTHORITY, ETC, RELOAD_PENDING, TRUSTED
+from .paths import AUTHORITY, ETC, RELOAD_PENDING, TRUSTED, WEB_CERTIFICATE
 from .system import Failure, attempt, run
 
 
@@ -43,18 +44,29 @@ def public_key(certificate: str) -> str:
     return attempt("openssl", "x509", "-noout", "-pubkey", stdin=certificate).stdout
 
 
-def renew_internal_certificates() -> None:
-    """This needs no other machine, so it also works when all certificates have expired."""
+def attempt_renewal() -> subprocess.CompletedProcess[str]:
     renewed = attempt("parley", "cert", "renew", ETC, "--dir", AUTHORITY, "--extend-ca")
     if renewed.stdout.startswith("renewed"):
         RELOAD_PENDING.touch()
         print(renewed.stdout, end="")
-    if f"{AUTHORITY}/" in renewed.stderr:
+    return renewed
+
+
+def renew_internal_certificates() -> None:
+    """This needs no other machine, so it also works when all certificates have expired."""
+    renewed = attempt_renewal()
+    if f"{AUTHORITY}/" not in renewed.stderr:
+        # Replace what cannot be renewed because it is missing, damaged or from a former authority.
+        for name, options in certificates_of(own_number()).items():
+            path = ETC / f"{name}.pem"
+            if not path.exists() or str(path) in renewed.stderr:
+                text = issue(name, options)
+                RELOAD_PENDING.touch()
+                write(path, text, for_daemons=name != "operator")
+        if renewed.returncode != 0:
+            renewed = attempt_renewal()  # Find out whether that repaired everything.
+    # A damaged HTTPS certificate must not stop the caller, which replaces it in a later step.
+    errors = [line for line in renewed.stderr.splitlines() if not line.startswith("parley: skipping")]
+    only_https = bool(errors) and all(str(WEB_CERTIFICATE) in line for line in errors)
+    if renewed.returncode != 0 and not only_https:
         raise Failure(f"cannot renew the internal certificates: {renewed.stderr.strip()}")
-    # Replace what cannot be renewed because it is missing, damaged or from a former authority.
-    for name, options in certificates_of(own_number()).items():
-        path = ETC / f"{name}.pem"
-        if not path.exists() or str(path) in renewed.stderr:
-            text = issue(name, options)
-            RELOAD_PENDING.touch()
-            write(path, text, for_daemons=name != "operator")
