@@ -59,11 +59,18 @@ static int link_end(struct restore_job *job, bool complete)
     return step_finish(job, &(struct seed){.step = SEED_TAKE});
 }
 
+static const char *send_error_text(int err)
+{
+    if (err != ERR_LOCKED) return err_text(err);
+    return "another restore has replaced this one, or the node has restarted. If no other restore "
+           "is running, run this command again";
+}
+
 static int node_fail(const struct restore_job *job, part_t part, int err)
 {
     const struct env_address *node = &job->cli->nodes[job->place];
     return cli_fail(EXIT_FAILED, "cannot send partition %u to the node at %s: %s", (unsigned)part,
-                    ADDRESS_TEXT(node), err_text(err));
+                    ADDRESS_TEXT(node), send_error_text(err));
 }
 
 /* Report a failed transfer. `read_err` comes from reading the local file, and takes precedence.
@@ -73,7 +80,7 @@ static int fail(const struct restore_job *job, const char *path, int read_err, i
     const struct env_address *node = &job->cli->nodes[job->place];
     if (read_err != 0) return folder_fail_salvage(&job->folder, path, read_err);
     return cli_fail(EXIT_FAILED, "cannot send %s to the node at %s: %s", path, ADDRESS_TEXT(node),
-                    err_text(send_err));
+                    send_error_text(send_err));
 }
 
 static int rows_send(struct restore_job *job, part_t part, const struct backup_link *link,

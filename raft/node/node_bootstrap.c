@@ -63,7 +63,9 @@ int form_asked(void *arg, struct slice map, struct buf *text)
     if (err == 0) err = validate_map(node, &identity, why, sizeof(why));
     if (err == 0) {
         err = seed_clear(node, identity.cluster);
-        snprintf(why, sizeof(why), "%s: %s", node->dir, err_text(err));
+        snprintf(why, sizeof(why), "%s: %s", node->dir,
+                 err == ERR_LOCKED ? "another restore has replaced this one, so let that one finish"
+                                   : err_text(err));
     }
     if (err == 0) {
         err = identity_save(node->env, node->dir, &identity);

@@ -306,6 +306,9 @@ int seed_asked(void *arg, struct slice text)
     if (err != 0) return err;
     if (node->state != NODE_ALONE || past_is(node) || fence_successor(node) != 0) return ERR_EXISTS;
     if (is_abandoned(seeding, seed.cluster)) return ERR_LOCKED;
+    /* A restart forgets which restores were abandoned. */
+    if (seed.step != SEED_PART && seed.cluster != 0 && seed.cluster != seeding->cluster)
+        return ERR_LOCKED;
     if (seeding->busy) return ERR_BUSY;
     switch (seed.step) {
         case SEED_PART:

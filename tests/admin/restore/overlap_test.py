@@ -30,7 +30,7 @@ class Overlap(OneNodeCase):
         shutil.rmtree(self.cluster.folder(1))
         self.cluster.start(1)
         earlier, later = self.start_restore("earlier"), self.start_restore("later")
-        self.resume(earlier).want("the node has dropped its data", 1, "in use by another process")
+        self.resume(earlier).want("the node has dropped its data", 1, "another restore has replaced this one")
         self.resume(later).ok()
         cli("chat", "tail", CHAT).want("the message is back", 0, "backed up")
 
