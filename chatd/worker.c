@@ -28,7 +28,7 @@
 #define UPGRADING "the upgrade is unfinished: run `parley cluster upgrade`"
 #define DRILL "`nodes` leads to a restore drill, which only `chatd --drill` may serve"
 /* keepalived gives up the floating address when it sees the first word (floating.py). */
-#define ISOLATED "isolated: this front-end cannot reach most nodes, or a leader for most partitions"
+#define ISOLATED "isolated: most nodes and the leaders of most partitions are unreachable from here"
 #define SUPERSEDED \
     "the cluster was superseded by a recovery: check `nodes`, and restart this front-end"
 
