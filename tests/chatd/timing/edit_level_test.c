@@ -91,7 +91,7 @@ Test(edit_level, a_tombstone_keeps_an_edit_that_thousands_of_others_follow)
     snprintf(fields, sizeof(fields), "%s/backups", cluster.dir.path);
     parley("backup", fields);
     edit_message(first);
-    for (int i = 0; i < VALUE_BYTES_MAX / 3; i++) /* An edit takes at least 3 bytes. */
+    for (int i = 0; i < VALUE_BYTES_MAX / 3 + 200; i++) /* Most edits take 3 bytes. */
         edit_message(first + 1 + i % OTHERS);
     parley("chat delete --now --yes", chat);
     cr_assert_eq(cluster_parley(&cluster, &output, "chat restore %s %s --json", fields, chat), 0);
