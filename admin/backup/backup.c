@@ -415,6 +415,9 @@ static int run(struct cli *cli)
         job.bucket_settings = scheduled_bucket_settings(job.link->task, cli);
         rv = enter_destination(&job);
         if (rv == 0) rv = backup_make(&job);
+        /* Even after a run by hand, the cluster expects more backups in its repository. */
+        if (cli->words[0] == NULL && job.repository.id != 0)
+            scheduled_record_run(job.link->task, SCHEDULED_BACKUP);
         if (scheduled_report(cli, SCHEDULED_BACKUP, rv) == 0) backup_print(&job);
     }
     if (job.lock != NULL) env_file_close(job.folder.env, job.lock);

@@ -27,7 +27,7 @@ extern const struct count_names SCHEDULED_JOB_NAMES; /* The counts are seconds. 
 int64_t scheduled_every_ms(struct task *task, enum scheduled_job job);
 /* Call conditions_report_job for a run of the job's command, whose exit code is `rv`. */
 int scheduled_report(struct cli *cli, enum scheduled_job job, int rv);
-/* Record that the service has run the job, so that three missed runs raise a warning. */
+/* Record that the job has run, so that three missed runs raise a warning. */
 void scheduled_record_run(struct task *task, enum scheduled_job job);
 /* Return the MiB per second at which to back up to the folder `name`, which may be NULL. */
 uint64_t scheduled_rate_mib(struct task *task, const char *name);

@@ -253,6 +253,8 @@ static int plan(struct restore_job *job, const char *backup, const struct data_k
         rv = node_open(job, cli->words[i], keys);
     if (rv == 0)
         rv = backup[0] != '\0' ? restore_plan_backup(job, backup) : plan_default_backup(job);
+    if (rv == 0 && strcmp(job->options.revocations, "none") != 0)
+        rv = restore_require_former_silence(job, job->nodes[0].identity.cluster);
     if (rv == 0) rv = restore_require_majority_lost(job, &job->nodes[0].identity);
     for (unsigned i = 0; i < job->nodes_count && rv == 0; i++)
         rv = node_check_cluster(job, &job->nodes[i]);

@@ -93,6 +93,9 @@ MUST_CHECK int restore_dry_run(struct restore_job *job);
 /* Fail if a cluster still writes to the folder, or if the one that did so last still has a
  * majority. Drills and dry runs always pass. */
 MUST_CHECK int restore_require_silence(struct restore_job *job, const struct backup_folder *folder);
+/* Fail if `cluster` still writes to the repository that this machine used before its last move, as
+ * the other machines do until they get the new recovery file. */
+MUST_CHECK int restore_require_former_silence(struct restore_job *job, uint64_t cluster);
 /* Fail if most nodes of `map` respond as members of its cluster. */
 MUST_CHECK int restore_require_majority_lost(const struct restore_job *job,
                                              const struct identity *map);

@@ -60,6 +60,7 @@ struct service {
     uint64_t settings_hash;
     bool reported_failure;
     struct schedule schedule;
+    struct repository_head head; /* The last one stored by a writer that could not start. */
 };
 
 /* ---- health ---- */
@@ -207,7 +208,10 @@ static int connect_and_serve(struct service *service)
         struct continuous_writer *writer = mem_zero(sizeof(*writer));
         uint64_t since_ms = service->working_since_ms = env_now_ms(cli->link->env);
         task_start(task_create(&cli->link->scheduler), watch, service);
+        writer->head = service->head;
         rv = continuous_open(cli->link, &survey, service->every_ms, writer);
+        service->head = rv != 0 ? writer->head : (struct repository_head){0};
+        writer->head = (struct repository_head){0};
         service->working_since_ms = 0;
         if (rv != 0) note_failure(service, rv, since_ms);
         if (rv == 0) rv = serve(service, writer);

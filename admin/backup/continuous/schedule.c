@@ -235,8 +235,7 @@ void schedule_poll(struct schedule *schedule, const struct cli *cli,
         collect_scheduled(&round, JOB_REVOCATIONS, SCHEDULED_REVOCATIONS);
     if (revocations == SUCCEEDED) schedule->recorded_id = schedule->started_id;
     /* The job may have found that another cluster has taken over the repository. */
-    if (collect_scheduled(&round, JOB_BACKUP, SCHEDULED_BACKUP) == FAILED || revocations == FAILED)
-        continuous_recheck(writer);
+    if (collect(&jobs[JOB_BACKUP]) == FAILED || revocations == FAILED) continuous_recheck(writer);
     if (collect(&jobs[JOB_FORGET]) == SUCCEEDED) schedule->must_forget = false;
     if (collect_scheduled(&round, JOB_VERIFY, SCHEDULED_VERIFY) == SUCCEEDED)
         end_verification(&round);

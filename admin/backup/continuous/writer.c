@@ -25,6 +25,7 @@ enum {
      */
     ROUNDS_PER_LISTING = 4,
     FILES_PER_LISTING = 1000,
+    MOVED_RENEWAL_MS = 30 * 1000, /* Longer than the service's pause after a failure. */
 };
 
 static int check_repository(struct continuous_writer *writer)
@@ -38,6 +39,11 @@ static int check_repository(struct continuous_writer *writer)
         if (rv != 0) return rv;
         rv = repository_check(folder, &repository);
     }
+    /* The new repository may have no writer yet, and a recovery must still see that the cluster is
+     * alive. */
+    if (rv != 0 && repository.cluster == client_cluster(folder->link->client) &&
+        repository_replaced_by(folder->link->task, folder->path) != NULL)
+        (void)!head_store(folder, MOVED_RENEWAL_MS, &writer->survey->map, &writer->head);
     /* A restore would no longer return this cluster, so `status` must stop promising one. */
     if (rv != 0 && repository_is_displaced(folder))
         rv = conditions_report_failure(folder->link, REPORT_BACKUP_DAMAGED, folder->path, rv);

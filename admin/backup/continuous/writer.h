@@ -25,17 +25,17 @@ struct continuous_writer {
     struct backup_progress progress;
     const struct survey *survey; /* These two are as given to continuous_open. */
     uint64_t every_ms;
-    struct capture capture; /* The fields after this one are private. */
-    int64_t written_ms;     /* The wall clock at the last continuous_write. */
+    struct repository_head head; /* The caller may carry this over from an earlier writer. */
+    struct capture capture;      /* The fields after this one are private. */
+    int64_t written_ms;          /* The wall clock at the last continuous_write. */
     struct segment_list obsolete;
-    struct repository_head head;
     /* The event loop's times at which to check the repository, read the head back, and renew it. */
     uint64_t check_ms, read_back_ms, renewal_ms;
 };
 
 /* Open the scheduled repository, for a call of continuous_write every `every_ms`. *out is large,
- * and must be zeroed. It borrows `survey`, and uses the memory of link->task. Call continuous_close
- * even after a failure.
+ * and must be zeroed, except for `head`. It borrows `survey`, and uses the memory of link->task.
+ * Call continuous_close even after a failure.
  */
 MUST_CHECK int continuous_open(struct cli_link *link, const struct survey *survey,
                                uint64_t every_ms, struct continuous_writer *out);

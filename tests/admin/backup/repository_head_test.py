@@ -201,28 +201,40 @@ class Bucket(InBucket):
                 self.assertEqual(request.query.get("delimiter"), "/", request.query["prefix"])
 
 
+def recover(**how):
+    return cli("cluster", "recover", "survivor", "--nodes", at(4), build=TESTED, **how)
+
+
 class CutOff(Machine, ClusterCase):
-    def test_a_recovery_waits_for_the_majority_to_die_and_takes_its_last_writes(self):
-        """Node 3's machine reaches the repository, but not the other nodes, whose address it takes to be lost."""
+    """Node 3's machine reaches the repository, but not the other nodes, whose address it takes to be lost."""
+
+    def setUp(self):
+        super().setUp()
         nodes = at(1, 2, 3)
         self.cluster.start(1, 2, 3)
         self.cluster.init(nodes, "--partitions", 1)
         self.cluster.front(1, nodes=nodes)
         self.alice = self.cluster.user("alice")
         self.set_up_repository(nodes)
-        writer = self.start_writer()
+        self.writer = self.start_writer()
         self.store("everywhere")
         self.cluster.stop(3)
         os.rename(self.cluster.folder(3), "survivor")
         self.store("only at the majority")
         self.cluster.start(4)
 
-        def recover(*words):
-            return cli("cluster", "recover", "survivor", "--nodes", at(4), *words, build=TESTED)
+    def test_a_recovery_sees_the_majority_although_the_backups_have_just_moved(self):
+        shutil.copytree("etc", "third")
+        moved = {**os.environ, "PARLEY_CONFIG": os.path.abspath("third/parley.ini")}
+        cli("backup", "init", "new", env=moved).ok()
+        self.writer.says("have moved")
+        for env in os.environ, moved:
+            recover(env=env).want("the majority works", 1, ALIVE, "has just written")
 
+    def test_a_recovery_waits_for_the_majority_to_die_and_takes_its_last_writes(self):
         recover().want("the majority works", 1, ALIVE, "has just written")
         wait_until_stored()
-        for process in writer, self.cluster.fronts[1]:
+        for process in self.writer, self.cluster.fronts[1]:
             process.kill()
         self.cluster.kill(1, 2)
         os.rename("backups", "unmounted")

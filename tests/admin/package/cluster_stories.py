@@ -205,7 +205,7 @@ def three_machines():
     writer.stop()
     writer.check()
     for machine in new, *machines:
-        machine.run("parley backup; parley backup verify --record; parley backup revocations")
+        machine.run("parley backup; parley backup verify; parley backup revocations")
         assert_backup_units(machine)
         assert_nothing_failed(machine)
 
@@ -241,7 +241,7 @@ def check_backup_failover(machines, writer):
     writer.survives(f"{lost.name}, which writes them, is destroyed", lost.cut_power)
     until(lambda: max(map(last_takeover, machines)) > since)
     idle = min(machines, key=last_takeover)
-    expect(idle.run("parley backup; parley backup verify --record"), "contains every write")
+    expect(idle.run("parley backup; parley backup verify"), "contains every write")
     writer.stop()
     # The rebuild shows that the continuous backup has the messages after that.
     stopped = time.monotonic()

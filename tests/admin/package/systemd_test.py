@@ -206,7 +206,7 @@ def check_growth(first, trust, cookie, chat):
     expect(setup(first, f"{HOST} --restore /var/backups/parley/2001-02", 1), "parley cluster replace 1")
     first.run("parley cluster replace 1")
     setup(first)
-    first.run("systemctl start parley-renew; parley backup verify --record")
+    first.run("systemctl start parley-renew; parley backup verify")
 
     step("behind a load balancer, setup leaves HTTPS alone")
     first.run("sed -i -E '/^(tls-cert|http|acme) /d; s/^listen.*/listen = 0.0.0.0:8001/' /etc/parley/chatd.ini; "

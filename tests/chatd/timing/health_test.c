@@ -1,6 +1,7 @@
 /* tests/chatd/timing/health_test.c -- administrators are notified once when a health problem
  * starts, and once when it is resolved. */
 #include <criterion/criterion.h>
+#include <glob.h>
 #include <poll.h>
 #include <signal.h>
 #include <unistd.h>
@@ -9,6 +10,7 @@
 #include "chatd/db/schema.h"
 #include "log/base/bytes.h"
 #include "tests/chatd/timing/mail_user.h"
+#include "tests/chatd/timing/repository.h"
 
 enum { MINUTE = 60 * 1000 };
 
@@ -113,11 +115,14 @@ Test(health, only_administrators_are_emailed_when_a_backup_fails_its_verificatio
     join_with_confirmed_address(&mailbox, "bob", "");
     scene_make_admin("ann#"); /* Another account, which has no address. */
 
+    glob_t files;
+    init_repository();
     back_up("", 0);
-    snprintf(text, sizeof(text), "%s/backups/00000001-000.rows", cluster.dir.path);
-    cr_assert_eq(unlink(text), 0);
-    cr_assert_neq(
-        cluster_parley(&cluster, NULL, "backup verify %s/backups --record", cluster.dir.path), 0);
+    snprintf(text, sizeof(text), "%s/backups/*/00000001-000.rows", cluster.dir.path);
+    cr_assert_eq(glob(text, 0, NULL, &files), 0);
+    cr_assert_eq(unlink(files.gl_pathv[0]), 0);
+    globfree(&files);
+    cr_assert_neq(cluster_parley(&cluster, NULL, "backup verify"), 0);
 
     const char *email = receiver_take_email(&mailbox, 4 * MINUTE);
     cr_expect(strstr(email, "RCPT TO:<ann@example.org>") && !strstr(email, "bob@"), "%s", email);

@@ -11,6 +11,7 @@
 #include "chatd/db/db.h"
 #include "log/base/bytes.h"
 #include "tests/chatd/timing/mail_user.h"
+#include "tests/chatd/timing/repository.h"
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND };
 
@@ -241,7 +242,8 @@ static void fail_job_and_mail_server(void)
 
 static void miss_three_backups_and_restart(void)
 {
-    MUST("backup %s/backups --every 3600", cluster.dir.path);
+    init_repository();
+    MUST("backup");
     cluster_set_clock_forward(170 * MINUTE);
     expect_status("job_overdue", false);
     cluster_set_clock_forward(11 * MINUTE);
@@ -440,11 +442,12 @@ Test(outage, a_bucket_that_fails_once_sends_no_email)
     receiver_take(&bucket);
     receiver_answer(&bucket, 400, "");
     cr_assert_geq(attempt_finish(&ws), 500);
-    for (int i = 0; i < 2; i++) { /* The front-end stores and deletes a test object. */
+    for (int i = 0; i < 3;
+         i++) { /* The front-end stores and deletes a test object, and asks for its versions. */
         cr_assert_eq(poll(&(struct pollfd){.fd = bucket.listener, .events = POLLIN}, 1, 2 * MINUTE),
                      1);
         receiver_take(&bucket);
-        receiver_answer(&bucket, 200, "");
+        receiver_answer(&bucket, i < 2 ? 200 : 403, "");
     }
     cr_expect_not(email_arrives(3 * MINUTE));
     expect_status("files_bucket_failing", false);
@@ -455,7 +458,8 @@ Test(outage, an_upgrade_does_not_resolve_what_0_4_announced)
 {
     set_up(1, 1);
     acts_like_0_4 = true;
-    cr_assert_neq(PARLEY("backup verify %s/none --record", cluster.dir.path), 0);
+    init_repository();
+    cr_assert_neq(PARLEY("backup verify"), 0);
     expect_email("could not be verified");
     expect_email("could not be verified");
     cr_expect_null(strstr((char *)mailbox.heard.data, "Resolved"));
@@ -507,8 +511,9 @@ Test(outage, a_restored_cluster_expects_backups_but_not_the_old_machines)
     set_up(1, 1);
     snprintf(backups, sizeof(backups), "%s/backups", cluster.dir.path);
     stop_job();
+    init_repository();
     for (int i = 0; i < 2; i++)
-        MUST("backup %s --every 3600", backups);
+        MUST("backup");
     cluster_restore(&cluster, backups, 16);
     MUST("job list");
     cr_expect(strstr(output, "backup") != NULL && strstr(output, "machine-3") == NULL, "%s",
