@@ -117,8 +117,8 @@ Test(deletion_faults, a_hold_prevents_encryption_or_reports_that_it_came_too_lat
     snprintf(backups, sizeof(backups), "%.1000s/backup", cluster.dir.path);
     cr_assert_eq(cluster_parley(&cluster, NULL, "backup revocations %s", backups), 0);
     cluster_restore(&cluster, backups, 16);
-    expect_output("hold list", " no");
-    cr_expect_eq(post(ALICE, "chat.encrypt", ENCRYPT), 200, "clients repeat what a restore lost");
+    expect_output("hold list", " yes");
+    cr_expect_eq(post(ALICE, "chat.encrypt", ENCRYPT), 200, "clients may repeat it");
 }
 
 Test(deletion_faults, the_author_can_delete_an_edit_of_a_lost_message)

@@ -443,6 +443,9 @@ static void hear_console(void)
         ask_ok(&alice, "chat.new", json_pack("{s:s, s:s}", "key", "ops", "title", "Ops"));
     json_t *chat = json_object_get(made, "c");
     json_decref(ask_ok(&alice, "retention.set", json_pack("{s:O, s:i}", "c", chat, "days", 0)));
+    json_decref(ask_ok(&alice, "retention.set", json_pack("{s:O, s:i}", "c", chat, "days", 400)));
+    json_decref(
+        ask_ok(&alice, "retention.set", json_pack("{s:s, s:i}", "kind", "groups", "days", 400)));
     json_decref(ask_ok(&alice, "retention", json_pack("{s:O}", "c", chat)));
     json_t *sent = ask_ok(&alice, "send",
                           json_pack("{s:O, s:i, s:s, s:{}}", "c", chat, "n", 1, "k", "msg", "b"));
