@@ -13,6 +13,7 @@
 
 #include "chatd/db/cluster.h"
 #include "chatd/db/conflicts.h"
+#include "chatd/db/custom_emoji.h"
 #include "chatd/db/life_cycle/life_cycle.h"
 #include "chatd/db/user_groups.h"
 #include "log/base/bytes.h"
@@ -77,6 +78,9 @@ static int rewrite_attributes(struct task *task, struct slice stream, struct pur
 static int try_purge(struct task *task, struct slice stream, struct purge *purge)
 {
     int err = rewrite_attributes(task, stream, purge);
+    /* The announced hash of the emoji covers their versions, which have just changed. */
+    if (err == 0 && slice_is(stream, CUSTOM_EMOJI_STREAM))
+        err = EMOJI_INTENT.run(task, &(struct intent){0});
     if (err != 0) return err;
     struct db_txn *txn = db_txn(task, stream);
     txn->txn.forget = purge->version;
