@@ -335,7 +335,7 @@ class Losses(Scenario):
         self.assertIn("is not responding", parley("cold", "verify", *CREDENTIALS, code=1))
         self.assertIn("unavailable", parley("chat", "export", "all", WORK / "none", code=1))
         self.assertFalse((WORK / "none").exists())
-        self.assertIn("cold history is not copied", parley("backup", WORK / "backup"))
+        self.assertIn("leaves out cold history", parley("backup", WORK / "backup"))
         self.start_store()
         until(lambda: poll("status")["healthy"])
         self.assert_history()

@@ -130,7 +130,7 @@ class Drill(DrillCase):
         write_settings(Path("etc/parley.ini"), nodes=at(1))
         write_settings(Path("etc/logd.ini"), node=1)
         self.enterContext(mock.patch.dict(os.environ, PARLEY_CONFIG=os.path.abspath("etc/parley.ini")))
-        self.drill().want("no repository", 2, "needs FOLDER")
+        self.drill().want("no repository", 2, "pass FOLDER")
         cli("backup", "init", "backups").ok()
         cli("backup").ok()
         self.stop()
