@@ -202,8 +202,8 @@ class OneChat(Scenario):
             helper("backup", WORK / folder)
         self.delete(2)
         parley("chat", "delete", "--now", "--yes", self.red)
-        for folder, options in ("hot", []), ("cold", CREDENTIALS):
-            result = json.loads(parley("chat", "restore", WORK / folder, self.red, *options, "--json"))
+        for folder, command in ("hot", run), ("cold", on_node):
+            result = json.loads(command("chat", "restore", WORK / folder, self.red, *HERE, "--json"))
             self.chats["copy"] = result["c"]
             self.assertEqual(self.texts("copy")[:-1], [text for text in self.said["red"] if text])
         for name in objects():

@@ -3,7 +3,7 @@
 The cluster is stopped for each look. Its clock on the wall is put forward by libfaketime."""
 import unittest
 
-from kit import BUILD, DATA, TESTED, WORK, User, cli, direct, helper, main, resume_dev, stop_dev, until
+from kit import BUILD, DATA, TESTED, WORK, User, at, checkpoint, cli, direct, helper, main, resume_dev, stop_dev, until
 from traces import NODE, faked_clock, hours_later, index_rows, let_half_a_day_pass, write_runs
 
 NAME, LOGIN, EARLIER = "Zo\u00eb Quillfeather", "zq@heron.example", "Wrenfield"
@@ -25,6 +25,7 @@ class Traces(unittest.TestCase):
     def write(self):
         """All of it comes into runs."""
         alice, zoe = User("alice"), User.joined(EARLIER, LOGIN)
+        checkpoint(at(1))  # The hourly purge would keep her earlier name out of a later run.
         zoe.do("me.set", name=NAME, status="kestrel")
         group = zoe.ask("chat.new", key="g", title="ours", users=["alice"])["c"]
         file = zoe.upload(group, "kestrel.txt", b"kestrel " * 9000)
@@ -34,6 +35,7 @@ class Traces(unittest.TestCase):
         self.file = alice.upload(group, DELETED[0], DELETED[1].encode())
         self.group, self.carrier = group, alice.send(group, "see this", media=[{"id": self.file}])
         until(lambda: len(alice.ask("find", q="behind")["hits"]) == 3)
+        checkpoint(at(1))
         write_runs(2)
         return alice, zoe
 
