@@ -95,14 +95,13 @@ static void note_jump(struct timers_job *job)
 }
 
 /* After a long downtime, the nodes may backdate writes for days (raft/node/node_clock.c). Timers
- * should not wait for that to end. But the clocks may be wrong, so go only as far ahead as the
- * nodes would have believed. */
+ * must not wait for that to end, so they then use the nodes' clocks. */
 static int64_t nodes_time_ms(struct task *task, struct timers_job *job, int64_t written_ms)
 {
     int64_t clocks_ms = client_time_ms(task->client);
     note_jump(job);
     bool backdated = clocks_ms - written_ms > JUMP_MS && env_now_ms(task->env) >= job->settled_ms;
-    return backdated ? written_ms + JUMP_MS : written_ms;
+    return backdated ? clocks_ms : written_ms;
 }
 
 /* Measure the offset to the nodes' clock by committing a dummy write. The write's timestamp is the

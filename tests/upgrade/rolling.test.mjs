@@ -407,7 +407,7 @@ step('the recovery key unlocks the whole chat in a new browser', async () => {
 
 step(`a backup continues the one of ${RELEASE}, and is restored`, async () => {
     process.env.PARLEY_CONFIG = cluster.path('etc/parley.ini');
-    await cluster.write('etc/parley.ini', `[parley]\nnodes = ${cluster.nodeAddresses}\n`);
+    await cluster.file('etc/parley.ini', `[parley]\nnodes = ${cluster.nodeAddresses}\n`);
     await cluster.parley('backup', 'init', ...backup());
     await cluster.parley('backup');
     await cluster.replaceNodes(1);

@@ -238,16 +238,6 @@ Test(repeating, a_front_end_whose_clock_stays_ahead_follows_the_nodes)
     expect_both(1, "2027-01-16 11:00");
 }
 
-Test(repeating, a_doubted_clock_fires_only_the_timers_of_the_next_weeks)
-{
-    must("bob#", "timer.remind", "'id':'january','at':1800400000000,'text':'green'");
-    must("bob#", "timer.remind", "'id':'april','at':1808000000000,'text':'black'");
-    nodes_behind_ms = INT64_C(365) * DAY_MS;
-    go_to("2028-01-15 08:00");
-    cr_expect_eq(reminded("green"), 1);
-    cr_expect_eq(reminded("black"), 0);
-}
-
 Test(repeating, a_clock_that_was_behind_repeats_no_occurrence)
 {
     start_both();
