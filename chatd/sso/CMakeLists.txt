@@ -1,7 +1,9 @@
 target_sources(parley_chat PRIVATE
   oidc.c
+  oidc_account.c
   oidc_call.c
   oidc_claims.c
+  oidc_enter.c
   oidc_issuers.c
   oidc_keys.c
   oidc_link.c

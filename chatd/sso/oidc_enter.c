@@ -1,0 +1,68 @@
+/* chatd/sso/oidc_enter.c -- see oidc_enter.h. */
+#include "chatd/sso/oidc_enter.h"
+
+#include "chatd/accounts/browser_session.h"
+#include "chatd/db/directory.h"
+#include "log/base/bytes.h"
+
+/* Set the user's role from the claims. If a guest group is configured, incomplete claims never
+ * promote an existing user, because the missing claims may include that group. */
+static void put_role(struct db_txn *txn, const struct oidc_call *call, bool created)
+{
+    const struct oidc_person *person = &call->person;
+    struct slice none = slice_str("");
+    bool guest = person->guest, admin = person->admin && !guest;
+    bool may_promote = created || !person->incomplete || call->settings->guests == NULL;
+    if (person->keep_role && !created) return;
+    if ((call->settings->admins != NULL || guest) && (may_promote || !admin))
+        db_set_or_drop(txn, slice_str(USER_RANK), admin ? slice_str(RANK_ADMIN) : none);
+    if ((call->settings->guests != NULL || admin) && (may_promote || guest))
+        db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(txn->task, call->now_ms) : none);
+}
+
+/* If the userinfo endpoint is down at sign-up, the account gets the OIDC subject as its login and
+ * name. Replace these placeholders once the provider sends real values. */
+static int replace_placeholders(struct db_txn *txn, const struct account *account,
+                                const char *subject)
+{
+    struct item_view login, name;
+    if (slice_is(account->login, subject)) return 0;
+    int err = db_get(txn->task, txn->txn.stream, account->login_stream, &login);
+    if (err != 0 || !slice_is(login.value, subject)) return err;
+    err = db_get(txn->task, txn->txn.stream, slice_str(USER_NAME), &name);
+    if (err != 0) return err;
+    db_set(txn, account->login_stream, account->login);
+    if (!slice_is(name.value, subject)) return 0;
+    db_set(txn, slice_str(USER_NAME), account->name);
+    db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
+    return 0;
+}
+
+int oidc_enter(struct oidc_call *call, const struct account *account, bool created)
+{
+    struct task *task = call->rpc->task;
+    const struct oidc_person *person = &call->person;
+    struct db_txn *txn = account_txn(task, account->user);
+    char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
+    struct slice email, none = slice_str("");
+    int err = created ? 0 : replace_placeholders(txn, account, person->subject);
+    /* If the user has USER_MANAGED, the LDAP sync controls their role and email address. */
+    struct item_view managed;
+    if (err == 0) err = db_get(task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
+    if (err != 0) return err;
+    if (managed.version == 0) put_role(txn, call, created);
+    if (person->email_is_verified &&
+        login_resolve(task, slice_str(person->login), name, &email) == 0)
+        db_put(txn, login_confirm(email, none, confirm));
+    /* Update the email address, but do not remove it just because the userinfo request failed. */
+    if (managed.version == 0 && (person->email_is_verified || !person->incomplete))
+        db_set_or_drop(txn, slice_str(LOGIN_EMAIL),
+                       person->email_is_verified ? slice_str(person->login) : none);
+    db_if_present(txn, account->login_stream);
+    const struct intent directory = {.kind = &DIRECTORY_INTENT};
+    intent_record(txn, directory);
+    err = browser_log_in(call->rpc, txn,
+                         (struct browser_login){.how = "by the identity provider",
+                                                .via = slice_str(person->session)});
+    return err != 0 ? err : intent_finish(txn, directory);
+}
