@@ -127,7 +127,11 @@ void threads_wake(const void *channel)
 
 /* UBSan's function type check is disabled here, because libuv casts a function that returns void to
  * the type of a thread's start routine. */
-__attribute__((no_sanitize("function"))) static void thread_main(void *arg)
+#ifdef __clang__
+__attribute__((no_sanitize("function")))
+#endif
+static void
+thread_main(void *arg)
 {
     struct thread *thread = arg;
     thread->result = thread->run(thread->arg);
