@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "log/base/bytes.h"
 
@@ -18,14 +19,16 @@ enum {
     /* If this many members share a parent, list the parent's groups instead of reading each one. */
     SIBLINGS_MIN = 8,
     COUNTED_MAX = 2000, /* With count_missing, read up to this many members anyway. */
+    AD_UNIVERSAL = 8,   /* A bit of groupType. */
+    AD_WRITABLE = 4,    /* A bit of instanceType. */
 };
 
 /* The ways in which a group names its members. */
 enum kind { BY_DN, BY_UID, BY_PRIMARY_GROUP, KINDS };
 enum list { MEMBER, UNIQUE_MEMBER, MEMBER_UID, LISTS };
-static const char *const GROUP_ATTRIBUTES[] = {
-    "member",      "uniqueMember", "memberUid", "gidNumber",
-    "objectClass", "memberURL",    "groupType", NULL};
+static const char *const GROUP_ATTRIBUTES[] = {"member",    "uniqueMember", "memberUid",
+                                               "gidNumber", "objectClass",  "memberURL",
+                                               "groupType", "instanceType", NULL};
 static const char *const NO_ATTRIBUTES[] = {LDAP_NO_ATTRS, NULL};
 static const struct {
     const char *name;
@@ -395,12 +398,50 @@ static void read_subgroups(struct walk *walk, const char *dn)
 
 /* ---- Active Directory ---- */
 
+static const char *domain_of(const char *dn)
+{
+    while (*dn != '\0' && !slice_starts_nocase(slice_str(dn), "dc="))
+        dn = parent_of(dn);
+    return dn;
+}
+
+/* For the other domains of its forest, a Global Catalog lists the members of universal groups only.
+ * A read-only domain controller has no writable entries, but all members in its own domain. */
+static bool check_replicated(struct search_state *state, LDAPMessage *group)
+{
+    char *dn = ldap_get_dn(state->link->ldap, group);
+    if (dn != NULL && !(ldap_entry_number(state, group, "groupType") & AD_UNIVERSAL) &&
+        !(ldap_entry_number(state, group, "instanceType") & AD_WRITABLE) &&
+        strcasecmp(domain_of(dn), state->domain) != 0)
+        doubt_group(walk_of(state), dn, "a Global Catalog lists only the members of ",
+                    "universal groups, so change the group's scope");
+    ldap_memfree(dn);
+    return true;
+}
+
+static void check_subgroups_replicated(struct walk *walk, const char *dn)
+{
+    struct buf filter = {0};
+    buf_str(&filter, "(&(objectClass=group)(!(member=*))");
+    ldap_put_term(&filter, AD_NESTED_MEMBER, slice_str(dn));
+    buf_put(&filter, ")", sizeof(")"));
+    const struct search subgroups = {domain_of(walk->state.request->settings->base),
+                                     LDAP_SCOPE_SUBTREE,
+                                     (const char *)filter.data,
+                                     GROUP_ATTRIBUTES,
+                                     check_replicated,
+                                     PROBLEM_GROUP,
+                                     walk->failure};
+    if (!walk->broken && !ldap_run_search(&walk->state, subgroups)) note_problem(walk);
+    buf_free(&filter);
+}
+
 static bool read_ad_group(struct search_state *state, LDAPMessage *entry)
 {
     struct walk *walk = walk_of(state);
     walk->is_group = has_attribute(walk, entry, "groupType");
     (void)add_values(walk, entry, GROUP_ATTRIBUTES[MEMBER], BY_DN);
-    return true;
+    return !walk->is_group || check_replicated(state, entry);
 }
 
 static bool add_nested_member(struct search_state *state, LDAPMessage *entry)
@@ -424,9 +465,7 @@ static void read_primary_groups(struct walk *walk, const char *dn)
     for (size_t i = 0; i < count_of(index); i++) {
         const struct name *group = &names_of(index)[i];
         if (i > 0 && compare_keys(group - 1, group) == 0) continue;
-        const char *domain = group->person->dn;
-        while (*domain != '\0' && !slice_starts_nocase(slice_str(domain), "dc="))
-            domain = parent_of(domain);
+        const char *domain = domain_of(group->person->dn);
         struct buf filter = {0};
         buf_printf(&filter, "(&%s(|", group->key);
         ldap_put_term(&filter, "distinguishedName", slice_str(dn));
@@ -480,6 +519,7 @@ static void read_group(struct walk *walk, const char *dn, struct buf *members,
     } else if (ad) {
         if (!ldap_search_people(&walk->state, dn, add_nested_member)) note_problem(walk);
         read_primary_groups(walk, dn);
+        check_subgroups_replicated(walk, dn);
     } else {
         read_subgroups(walk, dn);
     }

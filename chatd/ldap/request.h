@@ -17,7 +17,7 @@ enum { LDAP_PEOPLE_MAX = 500000, LDAP_TEXT_BYTES_MAX = 256, LDAP_WHY_BYTES = 512
 
 /* An entry that matches ldap-users, and is not disabled, expired or permanently locked. */
 struct ldap_person {
-    /* The entryUUID or objectGUID. It must be the first field, for compare_ids. */
+    /* The entryUUID, ipaUniqueID or objectGUID. It must be the first field, for compare_ids. */
     struct slice id;
     struct slice login, name, email; /* UTF-8 without control characters. Each may be empty. */
     struct slice aliases; /* The names and addresses that log in, each ending in a newline. */
@@ -25,6 +25,9 @@ struct ldap_person {
     /* The gidNumber or the SID of the primary group. It is empty if there is none. */
     struct slice primary_group;
     char *dn; /* This allocation also backs the slices above. */
+    /* When the password last changed, in ms since 1970, or 0 if that is unknown. It is also 0 while
+     * Active Directory requires a change. A replica that lags returns an earlier time. */
+    uint64_t password_changed;
     /* Membership in ldap-admins and ldap-guests. ASK_BY_ID does not read groups. */
     bool admin, guest;
     bool maybe_admin, maybe_guest; /* Not found in the group, but part of it is unreadable. */

@@ -26,6 +26,7 @@ enum attribute {
     DISPLAY_NAME,
     COMMON_NAME,
     PRIMARY_GROUP,
+    PASSWORD_TIME,
     /* Each dialect has its own attributes from here on. */
     FLAGS,
     EXPIRY,
@@ -36,6 +37,10 @@ enum attribute {
     SHADOW_EXPIRY,
     END_TIME,
     KERBEROS_EXPIRY,
+    DS389_PASSWORD_TIME,
+    KERBEROS_PASSWORD_TIME,
+    SHADOW_PASSWORD_DAY,
+    IPA_ID,
     ATTRIBUTES
 };
 
@@ -43,14 +48,15 @@ static const struct dialect {
     const char *people;
     const char *attributes[ATTRIBUTES + 1];
 } STANDARD = {"(|(objectClass=person)(objectClass=nsPerson))",
-              {"entryUUID", "uid", "mail", "mail", "displayName", "cn", "gidNumber", "objectClass",
-               "pwdAccountLockedTime", "nsAccountLock", "shadowExpire", "pwdEndTime",
-               "krbPrincipalExpiration"}},
+              {"entryUUID", "uid", "mail", "mail", "displayName", "cn", "gidNumber",
+               "pwdChangedTime", "objectClass", "pwdAccountLockedTime", "nsAccountLock",
+               "shadowExpire", "pwdEndTime", "krbPrincipalExpiration", "pwdUpdateTime",
+               "krbLastPwdChange", "shadowLastChange", "ipaUniqueID"}},
   /* Filter on objectCategory as well, because computer accounts also have objectClass=user. */
     ACTIVE_DIRECTORY = {
         "(objectCategory=person)(objectClass=user)",
         {"objectGUID", "sAMAccountName", "mail", "userPrincipalName", "displayName", "cn",
-         "primaryGroupID", "userAccountControl", "accountExpires", "objectSid"}};
+         "primaryGroupID", "pwdLastSet", "userAccountControl", "accountExpires", "objectSid"}};
 
 /* ---- searching ---- */
 
@@ -130,7 +136,12 @@ bool ldap_search_people(struct search_state *state, const char *group,
     const char *const *names = state->dialect->attributes, *users = request->settings->users;
     struct buf filter = {0};
     buf_str(&filter, "(&");
-    if (request->question == ASK_BY_ID) ldap_put_term(&filter, names[ID], request->value);
+    if (request->question == ASK_BY_ID) {
+        buf_str(&filter, "(|");
+        ldap_put_term(&filter, names[ID], request->value);
+        if (names[IPA_ID] != NULL) ldap_put_term(&filter, names[IPA_ID], request->value);
+        buf_u8(&filter, ')');
+    }
     if (request->question == ASK_BY_LOGIN) {
         buf_str(&filter, "(|");
         for (enum attribute i = LOGIN; i <= PRINCIPAL; i++)
@@ -167,6 +178,15 @@ bool ldap_entry_has(const struct search_state *state, LDAPMessage *entry, const 
     return found;
 }
 
+int64_t ldap_entry_number(const struct search_state *state, LDAPMessage *entry,
+                          const char *attribute)
+{
+    struct berval **values = ldap_get_values_len(state->link->ldap, entry, attribute);
+    int64_t number = values != NULL && values[0] != NULL ? strtoll(values[0]->bv_val, NULL, 10) : 0;
+    ldap_value_free_len(values);
+    return number;
+}
+
 char *ldap_fold(const char *text)
 {
     size_t bytes;
@@ -194,11 +214,39 @@ static struct slice value_of(const struct search_state *state, LDAPMessage *entr
     if (value.len > LDAP_TEXT_BYTES_MAX) value.len = LDAP_TEXT_BYTES_MAX;
     if (value.len > 0) memcpy(out, values[0]->bv_val, value.len);
     ldap_value_free_len(values);
+    /* By default, FreeIPA lets a service account read only its own kind of id. */
+    if (attribute == ID && value.len == 0) return value_of(state, entry, IPA_ID, out);
     if (attribute == ID || (state->request->active_directory && attribute == SID)) return value;
     value.len = utf8_valid_bytes(value);
     for (size_t i = 0; i < value.len; i++)
         if ((uint8_t)out[i] < ' ' || out[i] == '\x7f') out[i] = ' ';
     return value;
+}
+
+/* Convert a GeneralizedTime in UTC to ms since 1970. Returns 0 unless it has seconds. */
+static int64_t time_ms(struct slice time)
+{
+    char text[sizeof("YYYYMMDDhhmmss")] = {0};
+    struct tm parts = {0};
+    if (time.len < sizeof(text)) return 0;
+    memcpy(text, time.data, sizeof(text) - 1);
+    return strptime(text, "%Y%m%d%H%M%S", &parts) != NULL ? (int64_t)timegm(&parts) * 1000 : 0;
+}
+
+/* A server may keep several such times, and update only some of them, so take the latest. */
+static uint64_t password_changed(const struct search_state *state,
+                                 const struct slice values[ATTRIBUTES])
+{
+    int64_t day = slice_integer(values[SHADOW_PASSWORD_DAY]), latest = 0;
+    const int64_t times[] = {
+        state->request->active_directory
+            ? AD_EPOCH_MS + slice_integer(values[PASSWORD_TIME]) / AD_TICKS_PER_MS
+            : time_ms(values[PASSWORD_TIME]),
+        time_ms(values[DS389_PASSWORD_TIME]), time_ms(values[KERBEROS_PASSWORD_TIME]),
+        day > 0 && day <= INT32_MAX ? day * DAY_S * 1000 : 0};
+    for (size_t i = 0; i < ARRAY_COUNT(times); i++)
+        if (times[i] > latest) latest = times[i];
+    return (uint64_t)latest;
 }
 
 /* Whether a GeneralizedTime has passed. Servers write these in UTC. MIT Kerberos writes "never" as
@@ -311,7 +359,8 @@ static bool add_person(struct search_state *state, LDAPMessage *entry)
         .email = values[EMAIL],
         .aliases = buf_bytes(&aliases),
         .uids = {aliases.data, uids_bytes},
-        .primary_group = values[PRIMARY_GROUP]};
+        .primary_group = values[PRIMARY_GROUP],
+        .password_changed = password_changed(state, values)};
     if (state->request->active_directory) {
         read_ad_state(state, values, memory[SID], &person);
     } else {
@@ -355,12 +404,16 @@ struct ldap_person *ldap_person_of(const struct search_state *state, LDAPMessage
 
 /* ---- running a request ---- */
 
-static const char *const CAPABILITIES[] = {"supportedCapabilities", NULL};
+static const char *const CAPABILITIES[] = {"supportedCapabilities", "defaultNamingContext", NULL};
 
 static bool choose_dialect(struct search_state *state, LDAPMessage *root)
 {
     if (ldap_entry_has(state, root, CAPABILITIES[0], AD_CAPABILITY))
         state->dialect = &ACTIVE_DIRECTORY;
+    struct berval **domain = ldap_get_values_len(state->link->ldap, root, CAPABILITIES[1]);
+    if (domain != NULL && domain[0] != NULL)
+        snprintf(state->domain, sizeof(state->domain), "%s", domain[0]->bv_val);
+    ldap_value_free_len(domain);
     return true;
 }
 

@@ -15,6 +15,8 @@ struct search_state {
     struct buf *people;            /* Empty at first. It owns the results. */
     const struct dialect *dialect; /* Private. */
     int code;                      /* libldap's result of the last search. */
+    /* The DN of the one domain of which this Active Directory server has a full replica. */
+    char domain[LDAP_TEXT_BYTES_MAX + 1];
 };
 
 struct search {
@@ -44,6 +46,9 @@ struct ldap_person *ldap_person_of(const struct search_state *state, LDAPMessage
 /* Whether an attribute of the entry has this value, ignoring ASCII case. */
 bool ldap_entry_has(const struct search_state *state, LDAPMessage *entry, const char *attribute,
                     const char *value);
+/* Return an attribute's first value as a number, or 0 if it has none. */
+int64_t ldap_entry_number(const struct search_state *state, LDAPMessage *entry,
+                          const char *attribute);
 /* Append an equality term to the filter, escaping every byte of the value (RFC 4515, section 3).
  * All values must go through this function. */
 void ldap_put_term(struct buf *filter, const char *attribute, struct slice value);

@@ -27,6 +27,10 @@ class WithKerberos(Slapd):
     schema = "attributetype ( 2.999.1.1 NAME 'krbPrincipalExpiration' SYNTAX 1.3.6.1.4.1.1466.115.121.1.24 )"
 
 
+class FreeIpa(Slapd):
+    schema = "attributetype ( 2.999.1.1 NAME 'ipaUniqueID' SUP name )"
+
+
 class Untidy(LdapCase):
     def test_every_kind_of_group_gives_its_role(self):
         crowd = [f"temp{number}" for number in range(20)]
@@ -89,6 +93,17 @@ class Untidy(LdapCase):
             directory.set(name, krbPrincipalExpiration=expiry)
         self.assertEqual(self.sync(), [("deactivate", "Ben")])
 
+    def test_freeipa_identifies_people_without_entry_uuid(self) -> None:
+        classes = ["inetOrgPerson", "extensibleObject"]
+        directory = FreeIpa(self.cluster, more=[Slapd.person(one, objectClass=classes, ipaUniqueID=f"id-of-{one}")
+                                                for one in ("anna", "ben")])
+        directory.restart("access to attrs=entryUUID by * none")
+        self.start(directory)
+        passkey, _ = Passkey(log_in("anna")), log_in("ben")
+        self.assertEqual(passkey.attempt(), "ok")  # This finds the entry by its id.
+        directory.delete("ben")
+        self.assertEqual(self.sync(), [("deactivate", "Ben")])
+
     def test_an_unreadable_role_group_grants_nothing_and_holds_up_no_leaver(self):
         directory = Slapd(self.cluster, ["anna", "ben", "cara", "dan", "eve", "new"], [group("agency", "cara")])
         directory.set("admins", member=dn("anna"))
@@ -126,6 +141,19 @@ class Untidy(LdapCase):
         for name in "anna", "ben":
             directory.set(name, accountExpires="0")
         self.assertEqual((self.sync(), passkey.attempt()), ([("reactivate", "Ben")], "ok"))
+
+    def test_a_global_catalog_hides_the_members_of_global_groups(self) -> None:
+        directory = GlobalCatalog(self.cluster, [], "defaultNamingContext: dc=home,dc=test\n")
+        directory.add("anna", accountExpires="0", objectSid="S-1-5-1000", primaryGroupID="513")
+        global_scope, universal_scope = "-2147483646", "-2147483640"
+        directory.modify(ldif(dn("agency"), objectClass="group", cn="agency", groupType=global_scope, instanceType="0"))
+        roles = {"ldap_admins": None, "ldap_guests": dn("agency")}
+        self.start(directory, **roles)
+        self.assertEqual(attempt("anna"), "LDAP")
+        self.assertRegex(str(self.doctor(**roles)["problems"]), "universal groups")
+        for scope, instance in (universal_scope, "0"), (global_scope, "4"):
+            directory.set("agency", groupType=scope, instanceType=instance)
+            self.assertEqual((self.sync(), attempt("anna")), ([], "ok"))
 
 
 main()

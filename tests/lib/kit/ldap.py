@@ -114,14 +114,15 @@ class Slapd(Directory):
 class GlobalCatalog(Slapd):
     """OpenLDAP with enough of Active Directory's schema to pass for it. Its people lack accountExpires."""
 
-    def __init__(self, cluster, logins):
+    def __init__(self, cluster, logins, root_dse=""):
         root = cluster.dir / "root.ldif"
-        root.write_text("dn:\nsupportedCapabilities: 1.2.840.113556.1.4.800\n")
-        names = ("supportedCapabilities objectGUID objectCategory sAMAccountName userAccountControl accountExpires"
-                 .split())
+        root.write_text("dn:\nsupportedCapabilities: 1.2.840.113556.1.4.800\n" + root_dse)
+        names = ("supportedCapabilities objectGUID objectCategory sAMAccountName userAccountControl accountExpires "
+                 "groupType instanceType defaultNamingContext objectSid primaryGroupID").split()
         self.schema = "\n".join([
             *(f"attributetype ( 2.999.1.{at} NAME '{name}' SUP name )" for at, name in enumerate(names)),
-            f"objectclass ( 2.999.2 NAME 'user' AUXILIARY MAY ( {' $ '.join(names)} ) )", f"rootDSE {root}"])
+            f"objectclass ( 2.999.2 NAME 'user' AUXILIARY MAY ( {' $ '.join(names)} ) )",
+            "objectclass ( 2.999.3 NAME 'group' MAY ( cn $ member $ groupType $ instanceType ) )", f"rootDSE {root}"])
         super().__init__(cluster, logins)
 
     @classmethod
