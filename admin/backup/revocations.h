@@ -34,8 +34,8 @@ enum revocation_kind {
     REVOKED_POLICY, /* The retention policy and the legal hold of a stream. */
     REVOKED_GROUP,  /* What a group's settings allow, and whether it is archived. */
     REVOKED_FORKS,  /* The cluster's fork points (fork.h), which are stored like a revocation. */
-    /* The custom emoji, or a user's timers, that still exist. For an application's stream, `last`
-     * is where it ended when it was last deleted. */
+    /* The custom emoji, the user groups, or a user's timers, that still exist. For an application's
+     * stream, `last` is where it ended when it was last deleted. */
     REVOKED_LIST,
     /* These need version 3 of the file. */
     REVOKED_EDITS,      /* The edited messages of a chat. */

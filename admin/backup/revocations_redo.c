@@ -19,6 +19,7 @@
 #include "chatd/db/life_cycle/undelete.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/tombstone.h"
+#include "chatd/db/user_groups/channels.h"
 #include "chatd/erasure/erase.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
@@ -337,7 +338,13 @@ static int member_rejoin(struct replay *replay, const struct revocation *one)
     if (err == 0 && replay->history.diverged && member.joined < rejoined)
         err = limit_to_fork(replay, one->stream, &rejoined);
     if (err != 0 || member.joined >= rejoined) return err;
+    struct item_view via;
+    err = db_get(task, one->stream, KEY(CHAT_VIA, one->user), &via);
+    if (err != 0) return err;
     struct db_txn *txn = db_txn(task, one->stream);
+    /* A membership that a user group gave must not become the user's own. */
+    struct slice handle = via_handle(via.value, &member);
+    if (handle.len > 0) db_put(txn, (struct txn_set){via.key, handle, TXN_SET_STAMP});
     db_if_version(txn, key, item.version);
     if (chat_parse(one->stream, NULL, NULL) == CHAT_GROUP) roster_if_plain(txn);
     db_put(txn, (struct txn_set){key, slice_str(role_name(member.role)), TXN_SET_STAMP});

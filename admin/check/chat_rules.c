@@ -7,6 +7,8 @@
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/timers.h"
+#include "chatd/db/user_groups.h"
+#include "chatd/db/user_groups/channels.h"
 #include "chatd/messages/thread_lists.h"
 #include "log/base/bytes.h"
 
@@ -109,6 +111,34 @@ static int members_list_encrypted_chat(struct task *task, struct probe *probe)
     return err != 0 ? err : scan->err;
 }
 
+static int compare_with_user_groups(struct task *task, struct probe *probe, struct slice chat)
+{
+    struct stream_head groups;
+    size_t count;
+    int err = db_head(task, slice_str(USERGROUPS_STREAM), &groups);
+    if (err == 0) err = via_count_changes(task, chat, &count);
+    if (err != 0 || count == 0 || !probe_differs(probe, true, groups.version + count)) return err;
+    return via_reconcile(task, chat);
+}
+
+static int channel_follows_user_groups(struct task *task, struct probe *probe)
+{
+    return compare_with_user_groups(task, probe, probe->stream);
+}
+
+/* The rule above misses a channel that has lost all traces of its user groups. */
+static int user_group_reaches_channels(struct task *task, struct probe *probe)
+{
+    struct user_group group;
+    int err = user_group_read(task, probe->subject, &group);
+    for (unsigned i = 0; i < group.channels_count && err == 0; i++) {
+        bool known;
+        err = attribute_present(task, group.channels[i], CHAT_VIA_FENCE, &known);
+        if (err == 0 && !known) err = compare_with_user_groups(task, probe, group.channels[i]);
+    }
+    return err;
+}
+
 static int thread_is_listed(struct task *task, struct probe *probe)
 {
     struct thread_id thread = {.chat = probe->owner};
@@ -141,6 +171,10 @@ const struct check_rule CHAT_RULES[] = {
      .run = deletion_is_complete},
     {UNFENCED, GROUP_STREAM, CHAT_ROSTER, .run = members_list_encrypted_chat},
     {UNFENCED, DIRECT_STREAM, CHAT_ROSTER, .run = members_list_encrypted_chat},
+    {"user_group", "the channel's members disagree with its user groups", GROUP_STREAM,
+     CHAT_VIA_FENCE, .run = channel_follows_user_groups},
+    {"user_group", "the user group's members are missing from a channel", USERGROUPS_STREAM,
+     USERGROUP_KEY, .run = user_group_reaches_channels},
     {"hold", "deleted messages are kept without a hold; run `parley hold lift` or `hold add`",
      HELD_STREAM, .run = copies_have_hold},
     {"thread_list", "the last reply is missing from a follower's threads", THREADS_STREAM, "",

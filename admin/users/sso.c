@@ -8,6 +8,7 @@
 #include "chatd/admin/identity.h"
 #include "chatd/proto/out.h"
 #include "chatd/sso/oidc.h"
+#include "chatd/sso/oidc_groups.h"
 #include "chatd/sso/oidc_issuers.h"
 #include "log/base/bytes.h"
 
@@ -202,6 +203,9 @@ static int unlink_user(struct cli *cli)
     struct slice id = slice_str(user->id);
     int err = replace_links(account_txn(cli->link->task, id), id, slice_str(""));
     record_end(cli->link, audit, err);
+    /* The provider will never report this user's groups again. */
+    static const struct oidc_person NO_GROUPS = {.groups_known = true};
+    if (err == 0) err = oidc_groups_sync(cli->link->task, NULL, id, &NO_GROUPS);
     if (err == 0) return person_result(user, "is not linked to single sign-on");
     return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
 }

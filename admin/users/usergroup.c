@@ -1,8 +1,11 @@
 /* admin/users/usergroup.c -- parley usergroup: manage user groups (chatd/db/user_groups.h). */
 #include "admin/cli/audit.h"
+#include "admin/cli/find_chat.h"
 #include "admin/cli/prompt.h"
 #include "admin/users/people.h"
-#include "chatd/db/user_groups.h"
+#include "chatd/db/group_state.h"
+#include "chatd/db/user_groups/channels.h"
+#include "chatd/db/user_groups/edit.h"
 #include "chatd/proto/out.h"
 #include "chatd/usergroups/handle.h"
 #include "log/base/bytes.h"
@@ -10,11 +13,13 @@
 enum change { CREATE, ADD, REMOVE };
 
 struct create_options {
-    const char *about;
+    const char *about, *oidc;
 };
 
 static const struct command_option CREATE_OPTIONS[] = {
     {"about", "TEXT", "Describe the group in up to 128 bytes", OPTION_TEXT(create_options, about)},
+    {"oidc", "GROUP", "Take the members from this group of the identity provider",
+     OPTION_TEXT(create_options, oidc)},
     {0},
 };
 
@@ -38,10 +43,10 @@ static int read_existing(struct cli *cli, struct user_group *group)
 
 static json_t *group_json(const struct user_group *group)
 {
-    return json_pack("{s:o, s:o, s:o, s:o}", "handle", json_of_text(group->handle), "about",
+    return json_pack("{s:o, s:o, s:o, s:o, s:o}", "handle", json_of_text(group->handle), "about",
                      json_of_text(group->about), "count",
                      json_of_uint(group->users_count + group->omitted_count), "ldap",
-                     json_of_text(group->dn));
+                     json_of_text(group->dn), "oidc", json_of_text(group->oidc));
 }
 
 /* ---- reading ---- */
@@ -61,7 +66,10 @@ static int run_list(struct cli *cli)
         const struct user_group *group = &groups[i];
         output_row(&table, group_json(group), "@%s\t%" PRIu64 "%s\t%s",
                    (const char *)task_copy(task, group->handle).data,
-                   group->users_count + group->omitted_count, group->dn.len > 0 ? " (LDAP)" : "",
+                   group->users_count + group->omitted_count,
+                   group->dn.len > 0     ? " (LDAP)"
+                   : group->oidc.len > 0 ? " (OIDC)"
+                                         : "",
                    (const char *)task_copy(task, group->about).data);
     }
     output_table_print(&table);
@@ -93,6 +101,27 @@ static int run_members(struct cli *cli)
     }
     output_table_print(&table);
     return err == 0 ? EXIT_FINE : fail(cli, err_text(err));
+}
+
+static int run_channels(struct cli *cli)
+{
+    struct output_table table = {0};
+    struct user_group group;
+    int err = 0, rv = cli_connect(cli);
+    if (rv == 0) rv = read_existing(cli, &group);
+    if (rv != 0) return rv;
+    output_row(&table, NULL, "title\tid");
+    for (unsigned i = 0; i < group.channels_count && (err == 0 || err == ERR_NO_STREAM); i++) {
+        struct group_state state;
+        const char *id = task_copy(cli->link->task, group.channels[i]).data;
+        err = group_state_read(cli->link->task, group.channels[i], &state);
+        if (err == 0 && !state.deleted)
+            output_row(&table,
+                       json_pack("{s:s, s:o}", "chat", id, "title", json_of_text(state.title)),
+                       "%s\t%s", (const char *)state.title.data, id);
+    }
+    output_table_print(&table);
+    return err == 0 || err == ERR_NO_STREAM ? EXIT_FINE : fail(cli, err_text(err));
 }
 
 /* ---- changing ---- */
@@ -142,6 +171,10 @@ static int prepare_new(struct cli *cli, struct user_group *group, uint64_t *fenc
     if (about.len > USER_GROUP_ABOUT_BYTES_MAX || utf8_valid_bytes(about) < about.len)
         return cli_fail(EXIT_USAGE, "--about must be at most %d bytes of UTF-8",
                         USER_GROUP_ABOUT_BYTES_MAX);
+    struct slice oidc = slice_str(((const struct create_options *)cli->options)->oidc);
+    if (oidc.len > USER_GROUP_OIDC_BYTES_MAX || utf8_valid_bytes(oidc) < oidc.len)
+        return cli_fail(EXIT_USAGE, "--oidc must be at most %d bytes of UTF-8",
+                        USER_GROUP_OIDC_BYTES_MAX);
     const char *why = handle.len > USER_GROUP_HANDLE_BYTES_MAX ? "is too long"
                       : utf8_valid_bytes(handle) < handle.len  ? "must be UTF-8"
                                                                : handle_validate(task, handle);
@@ -155,24 +188,27 @@ static int prepare_new(struct cli *cli, struct user_group *group, uint64_t *fenc
     if (err == ERR_TOO_BIG) return fail(cli, "there can be at most 200 user groups");
     group->handle = handle;
     group->about = about;
+    if (err == 0 && oidc.len > 0) err = user_group_set_oidc(task, group, oidc, &why);
+    if (why != NULL) return fail(cli, why);
     return err == 0 ? 0 : fail(cli, err_text(err));
 }
 
 /* Commit and audit a change, and print the result. */
-static int commit(struct cli *cli, const struct user_group *group, struct db_txn *txn, bool deletes)
+static int commit(struct cli *cli, const struct user_group *group, struct db_txn *txn,
+                  const char *action, const char *chat)
 {
     struct task *task = cli->link->task;
     struct audit *audit;
     struct slice text = task_copy(task, user_group_text(task, group));
-    int rv = record_begin(cli, cli->link, deletes ? "usergroup.delete" : "usergroup.set", "",
-                          text.data, &audit);
+    int rv = record_begin(cli, cli->link, action, chat, text.data, &audit);
     if (rv != 0) return rv;
     int err = db_commit(txn);
     record_end(cli->link, audit, err);
     if (err == ERR_REJECTED) return fail(cli, "another change came first; run the command again");
     if (err != 0) return fail(cli, err_text(err));
+    user_group_finish(txn);
     output_json(group_json(group));
-    output_text("%s ", deletes ? "deleted" : "saved");
+    output_text("%s ", strcmp(action, "usergroup.delete") == 0 ? "deleted" : "saved");
     output_escaped(text);
     output_text("\n");
     return EXIT_FINE;
@@ -189,6 +225,8 @@ static int run_change(struct cli *cli, enum change change)
         rv = change == CREATE ? prepare_new(cli, &group, &fence) : read_existing(cli, &group);
     if (rv == 0 && group.dn.len > 0)
         rv = fail(cli, "the members come from LDAP, so change them in the directory");
+    if (rv == 0 && group.oidc.len > 0 && cli->words[1] != NULL)
+        rv = fail(cli, "the members come from the identity provider, so change them there");
     if (rv == 0) rv = find_users(cli, &group, users, &count);
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
@@ -202,7 +240,7 @@ static int run_change(struct cli *cli, enum change change)
                         USER_GROUP_MEMBERS_MAX);
     struct db_txn *txn = user_group_txn(task, &group);
     if (change == CREATE) user_groups_fence(txn, fence);
-    return commit(cli, &group, txn, false);
+    return commit(cli, &group, txn, "usergroup.set", "");
 }
 
 static int run_create(struct cli *cli)
@@ -228,7 +266,44 @@ static int run_delete(struct cli *cli)
     if (rv == 0)
         rv = prompt_deletion(cli->link, "This deletes a user group with %" PRIu64 " member%s.",
                              PLURAL((uint64_t)group.users_count));
-    return rv != 0 ? rv : commit(cli, &group, user_group_delete_txn(cli->link->task, &group), true);
+    return rv != 0 ? rv
+                   : commit(cli, &group, user_group_delete_txn(cli->link->task, &group),
+                            "usergroup.delete", "");
+}
+
+static int change_link(struct cli *cli, bool links)
+{
+    struct user_group group;
+    const char *chat, *why = NULL;
+    int err = 0, rv = find_chat_check(cli->words[1], FIND_GROUP);
+    if (rv == 0) rv = cli_connect_to_change(cli);
+    if (rv == 0) rv = read_existing(cli, &group);
+    if (rv == 0) rv = find_chat(cli->link, cli->words[1], FIND_GROUP, &chat);
+    if (rv != 0) return rv;
+    struct task *task = cli->link->task;
+    if (user_group_has_channel(&group, slice_str(chat)) == links) {
+        output_json(group_json(&group));
+        output_note("parley: the user group is %s in that channel\n", links ? "already" : "not");
+        return EXIT_FINE;
+    }
+    if (links)
+        err = user_group_link(task, &group, slice_str(chat), &why);
+    else
+        user_group_unlink(task, &group, slice_str(chat));
+    if (err == ERR_NO_STREAM) why = "no such channel; see `parley chat list`";
+    if (err != 0) return fail(cli, why != NULL ? why : err_text(err));
+    return commit(cli, &group, user_group_txn(task, &group),
+                  links ? "usergroup.link" : "usergroup.unlink", chat);
+}
+
+static int run_link(struct cli *cli)
+{
+    return change_link(cli, true);
+}
+
+static int run_unlink(struct cli *cli)
+{
+    return change_link(cli, false);
 }
 
 const struct command COMMAND_USERGROUP_LIST = {
@@ -277,6 +352,37 @@ const struct command COMMAND_USERGROUP_REMOVE = {
     .example = "parley usergroup remove oncall bob",
     .shared = CLI_CLUSTER,
     .run = run_remove,
+};
+
+#define CHANNEL_HELP "CHANNEL is a channel's id from `parley chat list`, or its exact title."
+
+const struct command COMMAND_USERGROUP_CHANNELS = {
+    .name = "usergroup channels",
+    .arguments = "HANDLE",
+    .summary = "List the channels that a user group is in",
+    .example = "parley usergroup channels oncall",
+    .shared = CLI_CLUSTER,
+    .run = run_channels,
+};
+
+const struct command COMMAND_USERGROUP_LINK = {
+    .name = "usergroup link",
+    .arguments = "HANDLE CHANNEL",
+    .summary = "Add a user group to a channel, whose members then follow it",
+    .details = CHANNEL_HELP,
+    .example = "parley usergroup link oncall incidents",
+    .shared = CLI_CLUSTER,
+    .run = run_link,
+};
+
+const struct command COMMAND_USERGROUP_UNLINK = {
+    .name = "usergroup unlink",
+    .arguments = "HANDLE CHANNEL",
+    .summary = "Remove a user group, and those whom it added, from a channel",
+    .details = CHANNEL_HELP,
+    .example = "parley usergroup unlink oncall incidents",
+    .shared = CLI_CLUSTER,
+    .run = run_unlink,
 };
 
 const struct command COMMAND_USERGROUP_DELETE = {

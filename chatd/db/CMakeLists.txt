@@ -36,4 +36,6 @@ target_sources(parley_chat PRIVATE
   tombstone.c
   user_codec.c
   user_groups.c
+  user_groups/channels.c
+  user_groups/edit.c
   watch.c)

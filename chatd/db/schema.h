@@ -120,6 +120,11 @@ enum { INTENT_RECORDED = 100 };
 /* In an encrypted group, e/<user> names the member who added the user, and holds that member's
  * proof. */
 #define CHAT_PROOF "e/"
+/* g/<user> is present if the user is in one of the channel's user groups. If that group added them,
+ * it holds the stamp of the membership and the group's handle (chatd/db/user_groups/channels.h). */
+#define CHAT_VIA "g/"
+/* Rewritten before the user groups are read, so that a run that read them earlier conflicts. */
+#define CHAT_VIA_FENCE "groups"
 /* This key is never written. Requiring it to be present forces a transaction to fail. */
 #define CHAT_REFUSED "refused"
 /* Rewritten when a reaction is erased but its message remains. The new version invalidates cached

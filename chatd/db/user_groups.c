@@ -2,6 +2,7 @@
 #include "chatd/db/user_groups.h"
 
 #include "chatd/db/conflicts.h"
+#include "chatd/db/outbox/intent.h"
 #include "chatd/proto/normalize.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -39,6 +40,11 @@ bool user_group_mentionable(struct slice handle)
     return handle.len > 0 && handle.len <= USER_GROUP_HANDLE_BYTES_MAX;
 }
 
+bool user_group_has_channel(const struct user_group *group, struct slice chat)
+{
+    return slice_in(chat, group->channels, group->channels_count);
+}
+
 static void read_users(struct task *task, struct reader *r, struct user_group *group)
 {
     group->users = task_alloc(task, (group->users_count + 1) * sizeof(*group->users));
@@ -59,18 +65,53 @@ static int decode(struct task *task, const struct item_view *item, struct user_g
     group->users_count = (unsigned)read_bounded(&r, USER_GROUP_MEMBERS_MAX);
     group->parts_count = parts_needed(group->users_count);
     if (group->parts_count == 0) read_users(task, &r, group);
-    group->edited = reader_left(&r) > 0 ? read_varint(&r) : item->version;
+    if (reader_left(&r) > 0) group->edited = read_varint(&r);
+    if (group->edited == 0) group->edited = item->version;
+    if (reader_left(&r) > 0) {
+        group->oidc = read_slice(&r, USER_GROUP_OIDC_BYTES_MAX);
+        group->channels_count = (unsigned)read_bounded(&r, USER_GROUP_CHANNELS_MAX);
+        group->channels = task_alloc(task, (group->channels_count + 1) * sizeof(*group->channels));
+    }
+    for (unsigned i = 0; i < group->channels_count; i++)
+        group->channels[i] = read_slice(&r, CHAT_BYTES_MAX);
+    group->channels_read = group->channels;
+    group->channels_read_count = group->channels_count;
     return r.failed ? ERR_CORRUPT : 0;
+}
+
+static void write_users(const struct user_group *group, unsigned from, struct buf *out)
+{
+    for (unsigned i = from; i < group->users_count && i < from + PART_MEMBERS; i++)
+        buf_slice(out, group->users[i]);
+}
+
+/* `edited` is 0 for the version that the attribute is about to get. */
+static struct slice encode(struct task *task, const struct user_group *group, uint64_t edited)
+{
+    struct buf *value = task_buf(task);
+    bool extended = group->oidc.len > 0 || group->channels_count > 0;
+    buf_slice(value, group->handle);
+    buf_slice(value, group->about);
+    buf_slice(value, group->dn);
+    buf_varint(value, group->sync);
+    buf_varint(value, group->omitted_count);
+    buf_varint(value, group->users_count);
+    if (parts_needed(group->users_count) == 0) write_users(group, 0, value);
+    if (edited != 0 || extended) buf_varint(value, edited);
+    if (extended) {
+        buf_slice(value, group->oidc);
+        buf_varint(value, group->channels_count);
+    }
+    for (unsigned i = 0; i < group->channels_count; i++)
+        buf_slice(value, group->channels[i]);
+    return buf_bytes(value);
 }
 
 struct slice user_group_purged(struct task *task, const struct item_view *item)
 {
-    struct buf *value = task_buf(task);
     struct user_group group;
-    buf_append(value, item->value);
-    if (decode(task, item, &group) == 0 && group.edited == group.version)
-        buf_varint(value, group.edited);
-    return buf_bytes(value);
+    return decode(task, item, &group) == 0 ? encode(task, &group, group.edited)
+                                           : task_copy(task, item->value);
 }
 
 /* Read the members of a large group. Returns ERR_REJECTED if the group has changed. */
@@ -143,26 +184,35 @@ int user_groups_read(struct task *task, struct user_group **groups, size_t *coun
     return err;
 }
 
-static void write_users(const struct user_group *group, unsigned from, struct buf *out)
+/* Record an intent for each of `channels` that is, or is not, among `others`. */
+static void record_channels(struct db_txn *txn, const struct slice channels[], unsigned count,
+                            bool among, const struct slice others[], unsigned others_count)
 {
-    for (unsigned i = from; i < group->users_count && i < from + PART_MEMBERS; i++)
-        buf_slice(out, group->users[i]);
+    /* Only the name is stored. The handler is in user_groups/channels.c, which uses this file. */
+    static const struct intent_kind KIND = {.name = USER_GROUP_INTENT_NAME};
+    for (unsigned i = 0; i < count; i++)
+        if (slice_in(channels[i], others, others_count) == among)
+            intent_record(txn, (struct intent){&KIND, .subject = channels[i]});
+}
+
+/* The channels that the group gains or loses come first, so that user_group_finish reaches them. */
+static struct db_txn *begin_change(struct task *task, const struct user_group *group)
+{
+    struct db_txn *txn = db_txn(task, slice_str(USERGROUPS_STREAM));
+    const struct slice *now = group->channels, *before = group->channels_read;
+    unsigned now_count = group->channels_count, before_count = group->channels_read_count;
+    db_if_version(txn, group->key, group->version);
+    record_channels(txn, now, now_count, false, before, before_count);
+    record_channels(txn, before, before_count, false, now, now_count);
+    record_channels(txn, now, now_count, true, before, before_count);
+    return txn;
 }
 
 struct db_txn *user_group_txn(struct task *task, const struct user_group *group)
 {
-    struct db_txn *txn = db_txn(task, slice_str(USERGROUPS_STREAM));
-    struct buf *value = task_buf(task);
-    buf_slice(value, group->handle);
-    buf_slice(value, group->about);
-    buf_slice(value, group->dn);
-    buf_varint(value, group->sync);
-    buf_varint(value, group->omitted_count);
-    buf_varint(value, group->users_count);
+    struct db_txn *txn = begin_change(task, group);
     unsigned parts_count = parts_needed(group->users_count);
-    if (parts_count == 0) write_users(group, 0, value);
-    db_if_version(txn, group->key, group->version);
-    db_set(txn, group->key, buf_bytes(value));
+    db_set(txn, group->key, encode(task, group, 0));
     for (unsigned i = 0; i < parts_count || i < group->parts_count; i++) {
         struct buf *part = task_buf(task);
         if (i < parts_count) write_users(group, i * PART_MEMBERS, part);
@@ -191,10 +241,9 @@ void user_groups_fence(struct db_txn *txn, uint64_t fence)
 
 struct db_txn *user_group_delete_txn(struct task *task, const struct user_group *group)
 {
-    struct db_txn *txn = db_txn(task, slice_str(USERGROUPS_STREAM));
+    struct db_txn *txn = begin_change(task, group);
     db_drop(txn, group->key);
-    /* Drop every possible part, because the group may have grown since it was read. */
-    for (unsigned i = 0; i < parts_needed(USER_GROUP_MEMBERS_MAX); i++)
+    for (unsigned i = 0; i < group->parts_count; i++)
         db_drop(txn, part_key(task, group, i));
     return txn;
 }
@@ -205,9 +254,25 @@ struct slice user_group_text(struct task *task, const struct user_group *group)
     buf_printf(text, "@%.*s (%u member%s)", (int)group->handle.len,
                (const char *)group->handle.data, group->users_count,
                group->users_count == 1 ? "" : "s");
-    if (group->dn.len > 0) buf_str(text, " from ");
+    if (group->dn.len + group->oidc.len > 0) buf_str(text, " from ");
     buf_append(text, group->dn);
+    buf_append(text, group->oidc);
     return buf_bytes(text);
+}
+
+bool user_group_set_member(struct task *task, struct user_group *group, struct slice user,
+                           bool member)
+{
+    if (slice_in(user, group->users, group->users_count) == member) return false;
+    if (member && group->users_count == USER_GROUP_MEMBERS_MAX) return false;
+    struct slice *users = task_alloc(task, (group->users_count + 1) * sizeof(*users));
+    unsigned count = 0;
+    for (unsigned i = 0; i < group->users_count; i++)
+        if (!slice_equal(group->users[i], user)) users[count++] = group->users[i];
+    if (member) users[count++] = user;
+    group->users = users;
+    group->users_count = count;
+    return true;
 }
 
 static int try_remove(struct task *task, struct slice user)
@@ -215,15 +280,9 @@ static int try_remove(struct task *task, struct slice user)
     struct user_group *groups;
     size_t count;
     int err = user_groups_read(task, &groups, &count);
-    for (size_t i = 0; i < count && err == 0; i++) {
-        struct user_group *group = &groups[i];
-        unsigned kept = 0;
-        for (unsigned j = 0; j < group->users_count; j++)
-            if (!slice_equal(group->users[j], user)) group->users[kept++] = group->users[j];
-        if (kept == group->users_count) continue;
-        group->users_count = kept;
-        err = db_commit(user_group_txn(task, group));
-    }
+    for (size_t i = 0; i < count && err == 0; i++)
+        if (user_group_set_member(task, &groups[i], user, false))
+            err = db_commit(user_group_txn(task, &groups[i]));
     return err;
 }
 

@@ -25,7 +25,7 @@ static const struct problem DISCOVERY[] = {
 
 static struct oidc_context context_of(const struct doctor *doctor, struct oidc *oidc)
 {
-    return (struct oidc_context){oidc, doctor->task, doctor->outgoing};
+    return (struct oidc_context){oidc, doctor->task, .outgoing = doctor->outgoing};
 }
 
 static void check_keys(struct doctor *doctor, struct oidc_exchange *exchange)

@@ -4,6 +4,7 @@
 #include "chatd/chat/old_dm.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/roster.h"
+#include "chatd/db/user_groups/channels.h"
 #include "chatd/groups/change.h"
 #include "chatd/rpc/rpc.h"
 
@@ -125,6 +126,24 @@ static void write_proof(struct slice *proofs, struct slice user, struct buf *out
     }
 }
 
+/* A scan of CHAT_VIA, which is sorted by user like the members. */
+struct markers {
+    struct db_scan *scan;
+    struct item_view next;
+    bool more;
+};
+
+static void write_via(struct markers *markers, struct slice user, const struct member_value *member,
+                      struct buf *out)
+{
+    struct slice key = KEY(CHAT_VIA, user);
+    while (markers->more && slice_compare(markers->next.key, key) < 0)
+        markers->more = db_next_item(markers->scan, &markers->next);
+    if (!markers->more || !slice_equal(markers->next.key, key)) return;
+    struct slice handle = via_handle(markers->next.value, member);
+    if (handle.len > 0) out_key_string(out, "via", handle);
+}
+
 static int op_chat_members(struct rpc *rpc)
 {
     struct slice chat = arg_text(rpc->args, "c"), from = arg_text(rpc->args, "from"), user;
@@ -142,6 +161,10 @@ static int op_chat_members(struct rpc *rpc)
 
     struct buf *out = rpc->reply;
     struct slice rows = buf_bytes(&page.rows);
+    struct store_query via = query_attributes(chat, slice_str(CHAT_VIA), page.limit_count);
+    if (from.len > 0) via.after = db_name(rpc->task, CHAT_VIA, from);
+    struct markers markers = {.scan = db_scan(rpc->task, via)};
+    markers.more = db_next_item(markers.scan, &markers.next);
     out_key(out, "members");
     out_array(out);
     for (struct item_view item; next_item(&rows, &item);) {
@@ -152,6 +175,7 @@ static int op_chat_members(struct rpc *rpc)
         out_key_string(out, "u", user);
         out_key_string(out, "role", slice_str(role_name(value.role)));
         out_key_uint(out, "joined", value.joined);
+        write_via(&markers, user, &value, out);
         write_proof(&proofs, user, out);
         out_object_end(out);
     }
@@ -159,7 +183,7 @@ static int op_chat_members(struct rpc *rpc)
     out_key_bool(out, "more", page.more);
     if (roster.since != 0)
         out_key_uint(out, "roster", roster_number(rpc->task->client, roster.version));
-    return 0;
+    return markers.scan->err;
 }
 
 const struct op_row INFO_OPS[] = {

@@ -1,6 +1,7 @@
 /* chatd/groups/op_members.c -- chat.add, chat.kick and chat.role: admins manage the members. */
 #include "chatd/db/group_dm.h"
 #include "chatd/db/roster.h"
+#include "chatd/db/user_groups/channels.h"
 #include "chatd/groups/encrypted.h"
 #include "chatd/groups/group_txn.h"
 #include "log/base/bytes.h"
@@ -31,6 +32,8 @@ struct addition {
      * adding user's signature (the proof). */
     struct slice chain;
     struct enrollment enrollment;
+    struct slice *members; /* The targets that were members already, other than the caller. */
+    size_t members_count;
 };
 
 /* Read the chain of signatures that shows how the caller was added to the group. New members get a
@@ -107,6 +110,11 @@ static int check_add(struct rpc *rpc, struct change *change, struct room *room)
             return rpc_fail(rpc, FAULT_DENIED, "%.*s is banned: unban them first",
                             (int)found->user_len, found->user);
     }
+    struct addition *addition = change->arg;
+    addition->members_count = 0;
+    for (size_t i = 0; i < change->targets_count; i++)
+        if (change->targets[i].listing.member && !slice_equal(change->targets[i].user, rpc->user))
+            addition->members[addition->members_count++] = change->targets[i].user;
     if (!mark_affected(change, false)) return CHANGE_NOT_NEEDED;
     err = change_check_size(rpc, change, room);
     if (err == 0 && room->about.rules.group_dm) err = check_dm_size(rpc, change, room);
@@ -152,14 +160,19 @@ static int op_chat_add(struct rpc *rpc)
 {
     static const struct change_kind ADD = {
         .effect = TARGETS_JOIN, .own_permission = true, .check = check_add, .write = write_add};
-    struct addition addition = {.proofs = arg_value(rpc->args, "proofs")};
+    struct slice members[CHANGE_USERS_MAX];
+    struct addition addition = {.proofs = arg_value(rpc->args, "proofs"), .members = members};
     bool valid = addition.proofs == NULL || value_is(addition.proofs, VALUE_OBJECT);
     for (const struct value *proof = NULL;
          valid && (proof = value_next(addition.proofs, proof)) != NULL;)
         valid = value_is(proof, VALUE_STRING) && value_string(proof).len <= PROOF_BYTES_MAX;
     if (!valid)
         return rpc_bad_field(rpc, "proofs", "must map users to strings of at most 200 bytes");
-    return change_run_on_users(rpc, &ADD, &addition);
+    int err = change_run_on_users(rpc, &ADD, &addition);
+    /* Those who were there through a user group must stay if they leave it. */
+    return err != 0
+               ? err
+               : via_release(rpc->task, arg_text(rpc->args, "c"), members, addition.members_count);
 }
 
 /* ---- chat.kick ---- */
@@ -243,7 +256,8 @@ const struct op_row MEMBERS_OPS[] = {
      .does = "Adds members to a group. Owners and admins may do this. If the group's `add` setting "
              "is `members`, then members who are not guests may also add people, but not bots. "
              "Existing members are "
-             "unchanged. Adding a user who has not set up encryption to an encrypted group fails "
+             "unchanged, except that they no longer depend on a user group. Adding a user who has "
+             "not set up encryption to an encrypted group fails "
              "with 409 `NOKEYS`.",
      .fields = FIELDS(GROUP_FIELD, USERS_FIELD("the new members"),
                       OPTIONAL("proofs", CUSTOM("{user: string}"),

@@ -17,6 +17,7 @@
 #include "chatd/db/lists.h"
 #include "chatd/db/roster.h"
 #include "chatd/db/timers.h"
+#include "chatd/db/user_groups/channels.h"
 #include "chatd/erasure/erase.h"
 #include "chatd/files/gc.h"
 #include "chatd/keys/op_backup.h"
@@ -144,14 +145,15 @@ static const struct intent_kind *const KINDS[] = {
     &SUBSCRIBER_INTENT,     /* To the list of users who get notifications. */
     &TIMERS_INTENT,         /* From a timer or status to the index of due times. */
     &UNDELETION_INTENT,     /* To an undeleted group's members. */
+    &USER_GROUP_INTENT,     /* From a user group to the members of its channels. */
     &WELCOME_INTENT,        /* From a new account to its first channels. */
 };
 
 bool stream_has_intents(struct slice stream)
 {
-    static const char *const PREFIXES[] = {USER_STREAM,  THREADS_STREAM, PHOTO_STREAM,
-                                           RULE_STREAMS, INVITES_STREAM, CUSTOM_EMOJI_STREAM,
-                                           SAVED_STREAM, FILE_STREAM,    DRAFTS_STREAM};
+    static const char *const PREFIXES[] = {
+        USER_STREAM,         THREADS_STREAM, PHOTO_STREAM, RULE_STREAMS,  INVITES_STREAM,
+        CUSTOM_EMOJI_STREAM, SAVED_STREAM,   FILE_STREAM,  DRAFTS_STREAM, USERGROUPS_STREAM};
     for (size_t i = 0; i < ARRAY_COUNT(PREFIXES); i++)
         if (slice_starts(stream, PREFIXES[i])) return true;
     return false;
@@ -233,6 +235,7 @@ static void emit_for_chat(struct source *source, enum chat_kind chat)
         buf_append(&source->value, event_user(record));
         emit(source, kind == EVENT_UNDELETE ? &UNDELETION_INTENT : &DELETION_INTENT, 0);
     }
+    if (kind == EVENT_UNARCHIVE || kind == EVENT_UNDELETE) emit(source, &USER_GROUP_INTENT, 0);
 }
 
 int intents_of_event(struct slice stream, const struct record_view *record,

@@ -110,6 +110,8 @@ static const struct line {
     {"keep", "as all chats", "reset the retention of {on} to the default{how}"},
     {"keep", NULL, "set the retention of {on} to {how}"},
     {"usergroup.set", NULL, "saved the user group {how}"},
+    {"usergroup.link", NULL, "added the user group {how} to {on}"},
+    {"usergroup.unlink", NULL, "removed the user group {how} from {on}"},
     {"usergroup.delete", NULL, "deleted the user group {how}"},
     {"emoji.add", NULL, "added the emoji :{how}:"},
     {"emoji.remove", NULL, "removed the emoji :{how}:"},

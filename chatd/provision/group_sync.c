@@ -1,25 +1,42 @@
 /* chatd/provision/group_sync.c -- see group_sync.h. */
 #include "chatd/provision/group_sync.h"
 
-#include "chatd/db/audit.h"
+#include <stdlib.h>
+
+#include "chatd/db/user_groups/edit.h"
 #include "log/base/bytes.h"
+
+/* What the directory says about a stored member. */
+enum fate : uint8_t { FATE_LEFT, FATE_STAYS, FATE_MISSING };
+
+struct linked_group {
+    struct user_group stored; /* Its users are sorted. */
+    enum fate *fates;         /* Indexed like stored.users. */
+    struct slice *newcomers;  /* The first USER_GROUP_MEMBERS_MAX of them. */
+    size_t newcomers_count;
+};
+
+static int compare_users(const void *one, const void *other)
+{
+    return slice_compare(*(const struct slice *)one, *(const struct slice *)other);
+}
 
 int group_sync_begin(struct task *task, struct group_sync *sync, struct ldap_request *request)
 {
     size_t count;
-    int err = user_groups_read(task, &sync->stored, &count);
+    int err = user_groups_read(task, &sync->planned, &count);
     if (err != 0 || count == 0) return err;
-    sync->planned = task_alloc(task, count * sizeof(*sync->planned));
+    sync->linked = task_alloc(task, count * sizeof(*sync->linked));
     request->groups = task_alloc(task, count * sizeof(*request->groups));
     for (size_t i = 0; i < count; i++) {
-        struct user_group group = sync->stored[i];
+        struct user_group group = sync->planned[i];
         if (group.dn.len == 0) continue;
+        qsort(group.users, group.users_count, sizeof(*group.users), compare_users);
+        sync->linked[request->groups_count] = (struct linked_group){
+            group, task_alloc(task, (group.users_count + 1) * sizeof(enum fate)),
+            .newcomers = task_alloc(task, USER_GROUP_MEMBERS_MAX * sizeof(struct slice))};
         request->groups[request->groups_count++] =
             (struct ldap_group){.dn = task_copy(task, group.dn).data, .members = task_buf(task)};
-        sync->stored[sync->count] = group;
-        group.omitted_count = group.users_count = 0;
-        group.users = task_alloc(task, USER_GROUP_MEMBERS_MAX * sizeof(*group.users));
-        sync->planned[sync->count++] = group;
     }
     return 0;
 }
@@ -27,64 +44,51 @@ int group_sync_begin(struct task *task, struct group_sync *sync, struct ldap_req
 void group_sync_add(struct task *task, struct group_sync *sync, const struct ldap_request *request,
                     const struct ldap_person *person, struct slice user)
 {
-    for (size_t i = 0; i < sync->count; i++) {
-        struct user_group *group = &sync->planned[i];
-        if (!ldap_group_has(request, &request->groups[i], person)) continue;
-        if (group->users_count < USER_GROUP_MEMBERS_MAX)
-            group->users[group->users_count++] = task_copy(task, user);
-        else
-            group->omitted_count++;
-    }
-}
-
-static bool is_same(const struct user_group *a, const struct user_group *b)
-{
-    bool same = a->sync == b->sync && a->omitted_count == b->omitted_count &&
-                a->users_count == b->users_count;
-    for (unsigned i = 0; same && i < a->users_count; i++)
-        same = slice_equal(a->users[i], b->users[i]);
-    return same;
-}
-
-void group_sync_compare(struct group_sync *sync, const struct ldap_request *request)
-{
-    sync->count = 0;
     for (size_t i = 0; i < request->groups_count; i++) {
-        bool complete = request->groups[i].complete;
-        struct user_group group = complete ? sync->planned[i] : sync->stored[i];
-        group.sync = complete ? GROUP_SYNC_OK : GROUP_SYNC_FAILED;
-        if (!is_same(&group, &sync->stored[i])) sync->planned[sync->count++] = group;
+        struct linked_group *group = &sync->linked[i];
+        if (person != NULL && !ldap_group_has(request, &request->groups[i], person)) continue;
+        const struct slice *member = bsearch(&user, group->stored.users, group->stored.users_count,
+                                             sizeof(user), compare_users);
+        if (member != NULL)
+            group->fates[member - group->stored.users] = person != NULL ? FATE_STAYS : FATE_MISSING;
+        else if (person != NULL && group->newcomers_count++ < USER_GROUP_MEMBERS_MAX)
+            group->newcomers[group->newcomers_count - 1] = task_copy(task, user);
     }
 }
 
-static void audit_ended(void *task)
+/* Members come before newcomers, so that nobody loses their channels because a group is too large.
+ * Returns whether the members have changed. */
+static bool plan_members(struct task *task, const struct linked_group *linked, bool keep_missing,
+                         struct user_group *group)
 {
-    task_wake(task, 0);
+    size_t added = 0;
+    group->users = task_alloc(task, USER_GROUP_MEMBERS_MAX * sizeof(*group->users));
+    group->users_count = 0;
+    for (unsigned i = 0; i < linked->stored.users_count; i++)
+        if (linked->fates[i] == FATE_STAYS || (linked->fates[i] == FATE_MISSING && keep_missing))
+            group->users[group->users_count++] = linked->stored.users[i];
+    while (added < linked->newcomers_count && group->users_count < USER_GROUP_MEMBERS_MAX)
+        group->users[group->users_count++] = linked->newcomers[added++];
+    qsort(group->users, group->users_count, sizeof(*group->users), compare_users);
+    group->omitted_count = linked->newcomers_count - added;
+    return added > 0 || group->users_count != linked->stored.users_count ||
+           group->omitted_count != linked->stored.omitted_count;
 }
 
-static int store(struct task *task, const struct user_group *group, const char *source)
+void group_sync_compare(struct task *task, struct group_sync *sync,
+                        const struct ldap_request *request, bool keep_missing)
 {
-    if (group->sync == GROUP_SYNC_FAILED) return db_commit(user_group_txn(task, group));
-    struct audit *audit = audit_make(&(struct audit_event){.by_operator = true,
-                                                           .by = slice_str(source),
-                                                           .what = slice_str("usergroup.set"),
-                                                           .how = user_group_text(task, group)});
-    audit_begin(audit, task->client, task_wake, task);
-    int err = task_wait(task);
-    if (err == 0) err = db_commit(user_group_txn(task, group));
-    audit_end(audit, err, audit_ended, task);
-    (void)task_wait_all(task, 1);
-    return err;
+    for (size_t i = 0; i < request->groups_count; i++) {
+        const struct linked_group *linked = &sync->linked[i];
+        struct user_group group = linked->stored;
+        bool complete = request->groups[i].complete;
+        bool changed = complete && plan_members(task, linked, keep_missing, &group);
+        group.sync = complete ? GROUP_SYNC_OK : GROUP_SYNC_FAILED;
+        if (changed || group.sync != linked->stored.sync) sync->planned[sync->count++] = group;
+    }
 }
 
 int group_sync_apply(struct task *task, struct group_sync *sync, const char *source)
 {
-    size_t count = sync->count;
-    sync->count = 0;
-    for (size_t i = 0; i < count; i++) {
-        int err = store(task, &sync->planned[i], source);
-        if (err == 0) sync->planned[sync->count++] = sync->planned[i];
-        if (err != 0 && err != ERR_REJECTED) return err;
-    }
-    return 0;
+    return user_groups_store(task, sync->planned, &sync->count, source);
 }

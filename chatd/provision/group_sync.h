@@ -12,8 +12,9 @@
 
 /* The planned changes to user groups. Zero the struct, and call the functions below in order. */
 struct group_sync {
-    struct user_group *stored, *planned;
+    struct user_group *planned;
     size_t count;
+    struct linked_group *linked; /* Private. It is indexed like the request's groups. */
 };
 
 /* Read the user groups that have a DN, and add them to the LDAP request. */
@@ -21,11 +22,13 @@ MUST_CHECK int group_sync_begin(struct task *task, struct group_sync *sync,
                                 struct ldap_request *request);
 /* Add `user` to the planned groups according to their LDAP memberships. `person` is the user's LDAP
  * entry, and `user` is copied. Call this for each active account once the LDAP response has
- * arrived. */
+ * arrived, and with a NULL `person` for each account that is missing from the directory. */
 void group_sync_add(struct task *task, struct group_sync *sync, const struct ldap_request *request,
                     const struct ldap_person *person, struct slice user);
-/* Remove the unchanged groups from `planned`, and update `count`. */
-void group_sync_compare(struct group_sync *sync, const struct ldap_request *request);
+/* Fill `planned` with the groups that change. With `keep_missing`, the members who are missing from
+ * the directory stay. */
+void group_sync_compare(struct task *task, struct group_sync *sync,
+                        const struct ldap_request *request, bool keep_missing);
 /* Write and audit the planned groups. Afterwards `planned` holds only the groups that were written.
  * A group that was modified concurrently is skipped until the next sync. `source` is the
  * directory's name in the audit log. */

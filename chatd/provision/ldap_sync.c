@@ -132,7 +132,7 @@ static int compare(struct task *task, struct sync_run *run, const struct ldap_re
         plan_step(run, &step);
         active += !step.account.off;
         leavers += (step.changes & CHANGE_DEACTIVATE) != 0;
-        if (step.person != NULL && (!step.account.off || (step.changes & CHANGE_ACTIVATE)))
+        if (step.person == NULL || !step.account.off || (step.changes & CHANGE_ACTIVATE))
             group_sync_add(task, &run->groups, everyone, step.person, slice_str(step.account.user));
         if (step.changes == 0) continue;
         run->steps[i] = run->steps[run->steps_count];
@@ -142,8 +142,7 @@ static int compare(struct task *task, struct sync_run *run, const struct ldap_re
         qsort(run->steps, run->steps_count, sizeof(*run->steps), compare_steps);
     bool many = leavers > LEAVERS_MAX && leavers * 100 > active * LEAVERS_PERCENT_MAX;
     run->held = !run->force && (many || (leavers > 0 && everyone->people_count == 0));
-    group_sync_compare(&run->groups, everyone);
-    if (run->held) run->groups.count = 0;
+    group_sync_compare(task, &run->groups, everyone, run->held);
     if (run->held)
         run->why = task_format(
                        task,

@@ -44,7 +44,9 @@ static const struct op_object OBJECTS[] = {
          ALWAYS("k", "string",
                 "the kind of event. A message is `msg`, and a call is `call`. Changes to a message "
                 "are `edit`, `del`, `react`, `pin` and `told`. Membership changes are `join`, "
-                "`leave`, `kick`, `ban` and `unban`, which list the users in `b.users`. Role "
+                "`leave`, `kick`, `ban` and `unban`, which list the users in `b.users`, and in "
+                "`b.via` "
+                "the handle of a user group that caused the change. Role "
                 "changes are `role` (with `b.users` and `b.role`) and `owner` (with `b.user`). "
                 "Changes to the group are `title` (with `b.title`), `topic` (with `b.topic`), "
                 "`settings` (with "
@@ -294,7 +296,8 @@ static const struct op_object OBJECTS[] = {
      FIELDS(ALWAYS("handle", "string", "its handle, without the @"),
             ALWAYS("about", "string", "its description"),
             ALWAYS("count", "int",
-                   "how many members it has; over 50 if its directory group is too large"),
+                   "how many members it has; over 1,000 if its directory group is too large"),
+            MAYBE("oidc", "bool", "`true` if its members come from the identity provider"),
             MAYBE("sync", "string",
                   "if its members come from the directory: `pending`, `ok` or `failed`"))},
     {"pinned", "A pinned message.",
@@ -471,6 +474,7 @@ static const struct op_object OBJECTS[] = {
      FIELDS(ALWAYS("u", "user", "the user"),
             ALWAYS("role", "string", "`owner`, `admin`, `member` or `reader`"),
             ALWAYS("joined", "seq", "the event in which the member joined the chat"),
+            MAYBE("via", "string", "the handle of the user group that gave them the membership"),
             MAYBE("by", "user", "who added the member, if the group was encrypted by then"),
             MAYBE("proof", "string", "the signature that `by` passed to `chat.add`"),
             MAYBE("chain", "object[]",

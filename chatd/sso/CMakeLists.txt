@@ -4,6 +4,7 @@ target_sources(parley_chat PRIVATE
   oidc_call.c
   oidc_claims.c
   oidc_enter.c
+  oidc_groups.c
   oidc_issuers.c
   oidc_keys.c
   oidc_link.c

@@ -34,10 +34,10 @@ void oidc_state(const struct oidc_flow *trip, char out[SECRET_HASH_BYTES + 1])
     derive(trip, trip->without_groups ? "state 2" : "state", out);
 }
 
+/* Request the scope even if nothing uses it yet, because a renewal cannot add one. */
 static bool wants_groups_scope(const struct oidc_exchange *exchange)
 {
-    return (exchange->settings->admins != NULL || exchange->settings->guests != NULL) &&
-           json_contains(json_object_get(exchange->discovery, "scopes_supported"), "groups");
+    return json_contains(json_object_get(exchange->discovery, "scopes_supported"), "groups");
 }
 
 static void put_query(const struct oidc_exchange *exchange, const struct oidc_flow *trip,
@@ -161,8 +161,11 @@ static enum oidc_result fetch_userinfo(struct oidc_exchange *exchange, const jso
     struct outgoing_request request = {
         .url = json_member_text(exchange->discovery, "userinfo_endpoint"), .headers = headers};
     json_t *claims;
+    person->groups_known |= request.url[0] == '\0';
     if (request.url[0] == '\0') return OIDC_OK;
     enum oidc_result end = oidc_fetch_claims(exchange, &request, &claims);
+    /* Providers leave out the claim for a user who has no groups. */
+    person->groups_known |= end != OIDC_UNAVAILABLE;
     if (end != OIDC_OK) {
         person->incomplete = true;
         /* Keep the user's current role only if the provider is down. A user can cause the other
@@ -204,6 +207,7 @@ static enum oidc_result person_read(struct oidc_exchange *exchange, const struct
     if (end == OIDC_OK) end = validate_claims(exchange, claims, nonce, out);
     if (end == OIDC_OK) oidc_claims_profile(claims, admins, guests, out);
     bool needs_userinfo = json_object_get(claims, "name") == NULL ||
+                          (exchange->needs_groups && !out->groups_known) ||
                           (admins != NULL && !out->admin) || (guests != NULL && !out->guest);
     if (end == OIDC_OK && needs_userinfo) end = fetch_userinfo(exchange, tokens, out);
     json_decref(claims);

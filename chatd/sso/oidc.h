@@ -22,6 +22,7 @@ struct oidc_context {
     struct oidc *oidc;
     struct task *task;
     struct outgoing *outgoing;
+    bool needs_groups; /* A user group takes its members from the provider (oidc_groups.h). */
 };
 
 /* The state of a browser's round trip to the provider. */

@@ -2,6 +2,7 @@
 #include "chatd/sso/oidc_call.h"
 
 #include "chatd/net/http_head.h"
+#include "chatd/sso/oidc_groups.h"
 #include "log/base/bytes.h"
 
 /* Limits concurrent calls per client IP address, so that one client cannot take all slots. */
@@ -55,12 +56,15 @@ static enum oidc_result dispatch(struct oidc_call *call, enum oidc_question ques
 {
     struct worker *worker = call->rpc->worker;
     if (worker->signins.outgoing == NULL) worker->signins.outgoing = outgoing_create(worker->env);
-    struct oidc_context context = {call->oidc, call->rpc->task, worker->signins.outgoing};
+    struct oidc_context context = {call->oidc, call->rpc->task,
+                                   .outgoing = worker->signins.outgoing};
     struct slice text = buf_bytes(call->text);
     if (question == OIDC_ASK_ADDRESS)
         return oidc_authorization_url(context, &call->trip, call->text, call->why);
-    if (question == OIDC_ASK_PERSON)
+    if (question == OIDC_ASK_PERSON) {
+        if (oidc_groups_wanted(context.task, &context.needs_groups) != 0) return OIDC_BUSY;
         return oidc_person(context, &call->trip, text, &call->person, call->why);
+    }
     /* Anyone can send a logout token, and verifying it takes time on the event loop. */
     budget_charge(budgets_payer(&worker->budgets), WORK_SIGNATURE_NS);
     return oidc_logout(context, text, &call->person, call->why);

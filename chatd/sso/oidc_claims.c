@@ -2,6 +2,7 @@
 #include "chatd/sso/oidc_claims.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "chatd/accounts/text.h"
 #include "chatd/proto/json.h"
@@ -117,6 +118,33 @@ static bool email_verified(const json_t *claims)
     return json_is_true(verified) || json_is_text(verified, "true");
 }
 
+uint64_t oidc_group_hash(struct slice name)
+{
+    char hex[SECRET_HASH_BYTES + 1];
+    secret_hash(name, hex);
+    hex[2 * sizeof(uint64_t)] = '\0';
+    return strtoull(hex, NULL, 16);
+}
+
+bool oidc_person_in(const struct oidc_person *person, uint64_t group)
+{
+    for (unsigned i = 0; i < person->groups_count; i++)
+        if (person->groups[i] == group) return true;
+    return false;
+}
+
+/* A claim is an array of names, or a single name. */
+static void add_groups(const json_t *claim, struct oidc_person *out)
+{
+    size_t count = json_is_array(claim) ? json_array_size(claim) : 1;
+    for (size_t i = 0; i < count && out->groups_count < OIDC_GROUPS_MAX; i++) {
+        const json_t *name = json_is_array(claim) ? json_array_get(claim, i) : claim;
+        if (!json_is_string(name)) continue;
+        uint64_t group = oidc_group_hash(json_slice(name));
+        if (!oidc_person_in(out, group)) out->groups[out->groups_count++] = group;
+    }
+}
+
 void oidc_claims_profile(const json_t *claims, const char *admins, const char *guests,
                          struct oidc_person *out)
 {
@@ -127,8 +155,11 @@ void oidc_claims_profile(const json_t *claims, const char *admins, const char *g
     (void)copy_claim(claims, LOGINS, out->login, LOGIN_BYTES_MAX);
     out->email_is_verified |=
         email_verified(claims) && json_is_text(json_object_get(claims, "email"), out->login);
-    for (size_t i = 0; i < ARRAY_COUNT(GROUPS); i++)
+    for (size_t i = 0; i < ARRAY_COUNT(GROUPS); i++) {
         out->has_groups |= json_object_get(claims, GROUPS[i]) != NULL;
+        add_groups(json_object_get(claims, GROUPS[i]), out);
+    }
+    out->groups_known |= json_object_get(claims, "groups") != NULL;
     for (size_t i = 0; i < ARRAY_COUNT(GROUPS) && admins != NULL; i++)
         out->admin |= has_value(json_object_get(claims, GROUPS[i]), admins);
     if (guests == NULL) return;

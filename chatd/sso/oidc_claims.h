@@ -29,7 +29,7 @@ enum oidc_result {
 #undef X
 };
 
-enum { OIDC_SUBJECT_BYTES_MAX = 255, OIDC_WHY_BYTES = 448 };
+enum { OIDC_SUBJECT_BYTES_MAX = 255, OIDC_WHY_BYTES = 448, OIDC_GROUPS_MAX = 1024 };
 
 /* The user that a token identifies. */
 struct oidc_person {
@@ -46,7 +46,18 @@ struct oidc_person {
     char name[ACCOUNT_NAME_BYTES_MAX + 1]; /* The display name. */
     char login[LOGIN_BYTES_MAX + 1];       /* The email address or username at the provider. */
     bool email_is_verified;                /* `login` is a verified email address. */
+    /* The names in the groups and roles claims, from oidc_group_hash. Any beyond the limit are left
+     * out, and so give no access. Unless `groups_known` is set, the user may have more. */
+    bool groups_known;
+    unsigned groups_count;
+    uint64_t groups[OIDC_GROUPS_MAX];
 };
+
+/* Return 64 bits of the name's SHA-256. Users may be able to name groups at the provider, so a
+ * collision must be hard to construct. */
+uint64_t oidc_group_hash(struct slice name);
+/* Whether person->groups has this hash. */
+bool oidc_person_in(const struct oidc_person *person, uint64_t group);
 
 struct oidc_expected {
     const char *issuer, *client;
@@ -58,7 +69,8 @@ struct oidc_expected {
 enum oidc_result oidc_claims_validate(const json_t *claims, const struct oidc_expected *expected,
                                       struct oidc_person *out, char why[OIDC_WHY_BYTES]);
 
-/* Fill in the profile and role fields of *out. `admins` and `guests` are group names, or NULL. */
+/* Fill in the profile, role and group fields of *out. `admins` and `guests` are group names, or
+ * NULL. */
 void oidc_claims_profile(const json_t *claims, const char *admins, const char *guests,
                          struct oidc_person *out);
 

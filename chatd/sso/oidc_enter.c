@@ -3,6 +3,7 @@
 
 #include "chatd/accounts/browser_session.h"
 #include "chatd/db/directory.h"
+#include "chatd/sso/oidc_groups.h"
 #include "log/base/bytes.h"
 
 /* Set the user's role from the claims. If a guest group is configured, incomplete claims never
@@ -64,5 +65,8 @@ int oidc_enter(struct oidc_call *call, const struct account *account, bool creat
     err = browser_log_in(call->rpc, txn,
                          (struct browser_login){.how = "by the identity provider",
                                                 .via = slice_str(person->session)});
-    return err != 0 ? err : intent_finish(txn, directory);
+    if (err != 0) return err;
+    /* The login has succeeded. If this fails, the next renewal or login repeats it. */
+    (void)!oidc_groups_sync(task, NULL, account->user, person);
+    return intent_finish(txn, directory);
 }

@@ -85,8 +85,9 @@ static enum oidc_result ask(struct oidc_exchange *exchange, struct outgoing_requ
     *out = NULL;
     if (got < 0)
         return oidc_fail(exchange, OIDC_UNAVAILABLE, "%.128s: %s", request->url, request->why);
-    return oidc_fail(exchange, got >= 500 ? OIDC_UNAVAILABLE : OIDC_INVALID, "%.128s: status %d%s",
-                     request->url, got, got == 200 ? ", but the body is not a JSON object" : "");
+    return oidc_fail(exchange, got >= 500 || got == 429 ? OIDC_UNAVAILABLE : OIDC_INVALID,
+                     "%.128s: status %d%s", request->url, got,
+                     got == 200 ? ", but the body is not a JSON object" : "");
 }
 
 enum oidc_result oidc_fetch(struct oidc_exchange *exchange, struct outgoing_request *request,
@@ -195,6 +196,7 @@ enum oidc_result oidc_begin(struct oidc_exchange *exchange, struct oidc_context 
                                        .now_ms = env_wall_ms(context.task->env),
                                        .task = context.task,
                                        .outgoing = context.outgoing,
+                                       .needs_groups = context.needs_groups,
                                        .why = why};
     why[0] = '\0';
     if (!lock_cache(exchange)) return OIDC_UNAVAILABLE;

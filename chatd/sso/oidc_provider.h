@@ -19,6 +19,7 @@ struct oidc_exchange {
     json_t *discovery; /* The discovery document. */
     struct task *task;
     struct outgoing *outgoing;
+    bool needs_groups;
     uint32_t elapsed_ms; /* The total duration of the requests after oidc_begin. */
     char *why;           /* A buffer of OIDC_WHY_BYTES for the error message. */
 };

@@ -1,6 +1,10 @@
 /* chatd/usergroups/op_usergroups.c -- operations that manage and list user groups, and that preview
  * which users a group mention would notify. */
 #include "chatd/db/conflicts.h"
+#include "chatd/db/life_cycle/undelete.h"
+#include "chatd/db/rank.h"
+#include "chatd/db/user_groups/channels.h"
+#include "chatd/db/user_groups/edit.h"
 #include "chatd/ldap/settings.h"
 #include "chatd/live/visibility.h"
 #include "chatd/messages/group_mentions.h"
@@ -14,6 +18,61 @@ enum { MEMBERS_PAGE = 50 };
 static const char *const SYNC_NAMES[] = {"pending", "ok", "failed"};
 
 /* ---- changing ---- */
+
+/* What an administrator of the organization may do in a channel. */
+struct standing {
+    enum role role;
+    bool may_add;
+};
+
+/* A deleted channel counts as it was, because the deletion can be undone. Returns ERR_NO_STREAM if
+ * it is gone for good. */
+static int read_standing(struct rpc *rpc, struct slice chat, struct standing *out)
+{
+    struct group_state state;
+    struct member_value member;
+    int err = hidden_state_read(rpc->task, chat, &state);
+    if (err == 0 && state.deleted && state.hidden_until_ms == 0) err = ERR_NO_STREAM;
+    if (err == 0) err = hidden_member_read(rpc->task, chat, rpc->user, &member);
+    if (err != 0) return err;
+    *out =
+        (struct standing){member.role, state.rules.open || member.role >= ROLE_ADMIN ||
+                                           (member.role == ROLE_MEMBER && state.rules.members_add)};
+    return 0;
+}
+
+/* Being an administrator gives no access to private channels. So the caller may let people into a
+ * group only if they could add them to each of its channels. The commit checks the group's version,
+ * which covers its list of channels. */
+static int check_channels(struct rpc *rpc, const struct user_group *group)
+{
+    for (unsigned i = 0; i < group->channels_count; i++) {
+        struct standing standing;
+        int err = read_standing(rpc, group->channels[i], &standing);
+        if (err == ERR_NO_STREAM) continue;
+        if (err != 0) return err;
+        if (!standing.may_add)
+            return rpc_fail(rpc, FAULT_DENIED,
+                            "this user group is in a private channel to which you cannot add "
+                            "people: ask an administrator in that channel, or an operator");
+    }
+    return 0;
+}
+
+static bool admits_more(const struct user_group *before, const struct user_group *after)
+{
+    bool more = !slice_equal(before->dn, after->dn) || !slice_equal(before->oidc, after->oidc);
+    for (unsigned i = 0; i < after->users_count && !more; i++)
+        more = !slice_in(after->users[i], before->users, before->users_count);
+    return more;
+}
+
+static int decide(struct db_txn *txn)
+{
+    int err = db_decide(txn);
+    if (err == 0) user_group_finish(txn);
+    return err;
+}
 
 /* Validate a new group's handle, and check the limit on the number of groups. *fence is for
  * user_groups_fence. */
@@ -34,7 +93,7 @@ static int check_new(struct rpc *rpc, const struct user_group *group, uint64_t *
 
 /* Set the group's LDAP DN. The members stay until the next sync, so a mistake in the DN does not
  * empty the group. */
-static int set_source(struct rpc *rpc, struct user_group *group)
+static int set_ldap(struct rpc *rpc, struct user_group *group)
 {
     struct slice dn = arg_text(rpc->args, "ldap");
     if (!arg_given(rpc->args, "ldap") || slice_equal(dn, group->dn)) return 0;
@@ -44,6 +103,19 @@ static int set_source(struct rpc *rpc, struct user_group *group)
     group->sync = GROUP_SYNC_PENDING;
     group->omitted_count = 0;
     return 0;
+}
+
+static int set_source(struct rpc *rpc, struct user_group *group)
+{
+    struct slice name = arg_text(rpc->args, "oidc");
+    const char *why = NULL;
+    int err = set_ldap(rpc, group);
+    if (err == 0 && arg_given(rpc->args, "oidc") && !slice_equal(name, group->oidc))
+        err = user_group_set_oidc(rpc->task, group, name, &why);
+    if (why != NULL) return rpc_fail(rpc, FAULT_DENIED, "%s", why);
+    if (err == 0 && group->dn.len > 0 && group->oidc.len > 0)
+        return rpc_bad_field(rpc, "oidc", "cannot be combined with ldap: clear one of them");
+    return err;
 }
 
 /* Set the group's members from the request, leaving out erased users. erased[i] says whether the
@@ -56,6 +128,8 @@ static int set_members(struct rpc *rpc, struct user_group *group, bool first, bo
     const char *field = adds ? "add" : "users";
     if (group->dn.len > 0)
         return rpc_bad_field(rpc, field, "come from the directory: clear ldap to set them here");
+    if (group->oidc.len > 0)
+        return rpc_bad_field(rpc, field, "come from the provider: clear oidc to set them here");
     unsigned kept = replaces ? 0 : group->users_count;
     struct slice *users = task_alloc(rpc->task, (kept + 2 * FIELD_USERS_MAX) * sizeof(*users));
     struct slice *given = users + kept;
@@ -88,14 +162,17 @@ static int try_set(struct rpc *rpc, bool first, bool erased[])
         group.handle = handle;
         err = check_new(rpc, &group, &fence);
     }
+    const struct user_group before = group;
     if (arg_given(rpc->args, "about")) group.about = arg_text(rpc->args, "about");
     if (err == 0) err = set_source(rpc, &group);
     if (err == 0) err = set_members(rpc, &group, first, erased);
+    if (err == 0 && group.channels_count > 0 && admits_more(&before, &group))
+        err = check_channels(rpc, &group);
     if (err == 0 && first) err = rpc_audit(rpc, slice_str(""), user_group_text(rpc->task, &group));
     if (err != 0) return err;
     struct db_txn *txn = user_group_txn(rpc->task, &group);
     if (group.version == 0) user_groups_fence(txn, fence);
-    return db_decide(txn);
+    return decide(txn);
 }
 
 static int op_set(struct rpc *rpc)
@@ -105,15 +182,69 @@ static int op_set(struct rpc *rpc)
     return RETRY_CONFLICTS(rpc->task, try_set(rpc, attempt++ == 0, erased));
 }
 
-static int op_delete(struct rpc *rpc)
+static int try_delete(struct rpc *rpc, bool first)
 {
     struct slice handle = arg_text(rpc->args, "handle");
     struct user_group group;
     int err = user_group_read(rpc->task, handle, &group);
     if (group.version == 0) group.handle = handle;
-    if (err == 0) err = rpc_audit(rpc, slice_str(""), user_group_text(rpc->task, &group));
+    if (err == 0 && first) err = rpc_audit(rpc, slice_str(""), user_group_text(rpc->task, &group));
     if (err != 0 || group.version == 0) return err;
-    return db_decide(user_group_delete_txn(rpc->task, &group));
+    return decide(user_group_delete_txn(rpc->task, &group));
+}
+
+static int op_delete(struct rpc *rpc)
+{
+    unsigned attempt = 0;
+    return RETRY_CONFLICTS(rpc->task, try_delete(rpc, attempt++ == 0));
+}
+
+/* Only administrators of the organization link a group, because its members are added whether or
+ * not the caller may see them, and because a private channel restricts who may edit the group. */
+static int authorize_link(struct rpc *rpc, struct slice chat, bool links)
+{
+    struct standing standing;
+    bool admin = links;
+    int err = read_standing(rpc, chat, &standing);
+    if (err == 0 && !links) err = rank_is_admin(rpc->task, rpc->user, &admin);
+    if (err != 0 || standing.role >= ROLE_ADMIN || (admin && standing.may_add)) return err;
+    if (standing.role == ROLE_NONE) return ERR_NO_STREAM;
+    return rpc_fail(rpc, FAULT_DENIED, "only the owner and admins can add and remove members");
+}
+
+static int try_link(struct rpc *rpc, bool links, bool first)
+{
+    struct slice chat = arg_text(rpc->args, "c");
+    struct user_group group;
+    const char *why = NULL;
+    int err = authorize_link(rpc, chat, links);
+    if (err == 0) err = user_group_read(rpc->task, arg_text(rpc->args, "handle"), &group);
+    if (err != 0) return err;
+    if (links && group.version == 0)
+        return rpc_fail(rpc, FAULT_GONE, "no user group has this handle");
+    if (user_group_has_channel(&group, chat) == links) {
+        if (first) rpc_audit_waive(rpc);
+        return 0;
+    }
+    if (links)
+        err = user_group_link(rpc->task, &group, chat, &why);
+    else
+        user_group_unlink(rpc->task, &group, chat);
+    if (why != NULL) return rpc_fail(rpc, FAULT_DENIED, "%s", why);
+    if (err == 0 && first) err = rpc_audit(rpc, chat, user_group_text(rpc->task, &group));
+    return err != 0 ? err : decide(user_group_txn(rpc->task, &group));
+}
+
+static int op_link(struct rpc *rpc)
+{
+    unsigned attempt = 0;
+    return RETRY_CONFLICTS(rpc->task, try_link(rpc, true, attempt++ == 0));
+}
+
+static int op_unlink(struct rpc *rpc)
+{
+    unsigned attempt = 0;
+    return RETRY_CONFLICTS(rpc->task, try_link(rpc, false, attempt++ == 0));
 }
 
 /* ---- reading ---- */
@@ -126,6 +257,7 @@ static int op_get(struct rpc *rpc)
     if (group.version == 0) return rpc_fail(rpc, FAULT_GONE, "no user group has this handle");
     out_key_string(rpc->reply, "about", group.about);
     out_key_string(rpc->reply, "ldap", group.dn);
+    out_key_string(rpc->reply, "oidc", group.oidc);
     out_key(rpc->reply, "users");
     out_array(rpc->reply);
     for (unsigned i = 0; i < group.users_count; i++)
@@ -179,18 +311,25 @@ static int op_list(struct rpc *rpc)
     struct user_group *groups = NULL;
     size_t count = 0;
     bool guest;
+    struct slice chat = arg_text(rpc->args, "c");
+    struct item_view member = {0};
     int err = users_have(rpc->task, &rpc->user, 1, USER_GUEST, &guest);
+    if (err == 0 && chat.len > 0)
+        err = db_get(rpc->task, chat, KEY(CHAT_MEMBER, rpc->user), &member);
+    if (err == 0 && chat.len > 0 && member.version == 0) err = ERR_NO_STREAM;
     if (err == 0 && !guest) err = user_groups_list(rpc->task, &groups, &count);
     if (err != 0) return err;
     out_key(out, "groups");
     out_array(out);
     for (size_t i = 0; i < count; i++) {
         const struct user_group *group = &groups[i];
+        if (chat.len > 0 && !user_group_has_channel(group, chat)) continue;
         out_object(out);
         out_key_string(out, "handle", group->handle);
         out_key_string(out, "about", group->about);
         out_key_uint(out, "count", group->users_count + group->omitted_count);
         if (group->dn.len > 0) out_key_string(out, "sync", slice_str(SYNC_NAMES[group->sync]));
+        if (group->oidc.len > 0) out_key_bool(out, "oidc", true);
         out_object_end(out);
     }
     out_array_end(out);
@@ -261,7 +400,9 @@ const struct op_row USERGROUP_OPS[] = {
      .flags = OP_ORG_ADMIN,
      .does =
          "Creates or changes a [user group](../admin/docs/user-groups.md). Fields that are left "
-         "out keep their values. Only for administrators of the organization.",
+         "out keep their values. Only for administrators of the organization. To add members or "
+         "change where they come from, the caller must be able to add people to each of the "
+         "group's private channels.",
      .fields = FIELDS(
          HANDLE, OPTIONAL("about", STRING, "a description", .max = USER_GROUP_ABOUT_BYTES_MAX),
          OPTIONAL("users", USERS, "all its members; erased users are ignored",
@@ -274,6 +415,10 @@ const struct op_row USERGROUP_OPS[] = {
              "instead of `users`: the DN of the directory group to take them from, or empty to "
              "stop that",
              .max = USER_GROUP_DN_BYTES_MAX),
+         OPTIONAL("oidc", STRING,
+                  "instead of `users`: the name of the identity provider's group to take them "
+                  "from, or empty to stop that",
+                  .max = USER_GROUP_OIDC_BYTES_MAX),
          OPTIONAL("ver", INT,
                   "fail with 409 `VER` unless the group has this version; 0 for a new group")),
      .answers = NO_FIELDS,
@@ -286,12 +431,15 @@ const struct op_row USERGROUP_OPS[] = {
      .flags = OP_ORG_ADMIN | OP_LARGE,
      .does = "Returns a user group, or 409 `GONE`. Only for administrators of the organization.",
      .fields = FIELDS(HANDLE),
-     .answers = FIELDS(ALWAYS("about", "string", "its description"),
-                       ALWAYS("ldap", "string", "the DN of its directory group, or empty"),
-                       ALWAYS("users", "user[]", "its members, including deactivated ones"),
-                       ALWAYS("ver", "int", "its version")),
+     .answers =
+         FIELDS(ALWAYS("about", "string", "its description"),
+                ALWAYS("ldap", "string", "the DN of its directory group, or empty"),
+                ALWAYS("oidc", "string", "the name of its identity provider's group, or empty"),
+                ALWAYS("users", "user[]", "its members, including deactivated ones"),
+                ALWAYS("ver", "int", "its version")),
      .example = "{\"handle\":\"oncall\"}",
-     .answer = "{\"about\":\"On duty\",\"ldap\":\"\",\"users\":[\"bob\",\"carol\"],\"ver\":1}"},
+     .answer = "{\"about\":\"On "
+               "duty\",\"ldap\":\"\",\"oidc\":\"\",\"users\":[\"bob\",\"carol\"],\"ver\":1}"},
 
     {.name = "usergroup.members",
      .guards = GUARD_READ_ONLY,
@@ -315,7 +463,9 @@ const struct op_row USERGROUP_OPS[] = {
      .run = op_list,
      .flags = OP_LARGE,
      .does = "Lists the user groups. A guest gets none. Changes are not pushed.",
-     .fields = NO_FIELDS,
+     .fields = FIELDS(
+         OPTIONAL("c", CHAT,
+                  "list only the user groups in this chat, of which the caller must be a member")),
      .answers = FIELDS(ALWAYS("groups", "usergroup[]", "all groups, sorted by handle")),
      .example = "{}",
      .answer = "{\"groups\":[{\"handle\":\"oncall\",\"about\":\"On duty\",\"count\":2}]}"},
@@ -343,10 +493,37 @@ const struct op_row USERGROUP_OPS[] = {
      .answer = "{\"groups\":[\"oncall\"],\"users\":[\"bob\"],\"outside\":[\"carol\"],\"skipped\":[]"
                ",\"others\":0}"},
 
+    {.name = "usergroup.link",
+     .run = op_link,
+     .flags = OP_ORG_ADMIN,
+     .audit_when = "a change",
+     .does =
+         "[Adds a user group to a channel](../admin/docs/user-groups.md#add-a-group-to-a-channel), "
+         "whose members then follow the group's. Only for administrators of the organization. "
+         "Unless the channel is open, they must be able to add people to it.",
+     .fields = FIELDS(HANDLE, REQUIRED("c", CHAT, "the channel")),
+     .answers = NO_FIELDS,
+     .example = "{\"handle\":\"oncall\",\"c\":\"<GROUP>\"}",
+     .answer = "{}"},
+
+    {.name = "usergroup.unlink",
+     .guards = GUARD_AUDIT,
+     .audit_when = "a change",
+     .run = op_unlink,
+     .allow = ALLOW_GROUP_ADMINS("only the owner and admins can add and remove members"),
+     .does = "Removes a user group from a channel, along with the members who are there only "
+             "because of it. The channel's owner and admins may do this, and so may those who "
+             "could add the group.",
+     .fields = FIELDS(HANDLE, REQUIRED("c", CHAT, "the channel")),
+     .answers = NO_FIELDS,
+     .example = "{\"handle\":\"oncall\",\"c\":\"<GROUP>\"}",
+     .answer = "{}"},
+
     {.name = "usergroup.delete",
      .run = op_delete,
      .flags = OP_ORG_ADMIN,
-     .does = "Deletes a user group, if it exists. Only for administrators of the organization.",
+     .does = "Deletes a user group, if it exists, and ends the memberships that it gave. Only for "
+             "administrators of the organization.",
      .fields = FIELDS(HANDLE),
      .answers = NO_FIELDS,
      .example = "{\"handle\":\"oncall\"}",

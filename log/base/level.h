@@ -19,11 +19,12 @@ enum {
     LEVEL_SUPERSEDE = 13,    /* The list of superseded clusters (raft/wire/supersedes.h). */
     LEVEL_JOB_REPORTS = 13,  /* Reports of front-ends and periodic jobs. */
 
-    LEVEL_LATE_COMMITS = 15, /* Every reset of a consumer is recorded with its owner. */
-    LEVEL_REACTOR_TAGS = 15, /* Reactions are tagged by author and message. */
-    LEVEL_UNDELETE = 15,     /* A deleted group keeps its events for a week. */
-    LEVEL_REQUESTS = 15,     /* Transactions may have a `request`. */
-    LEVEL_REVOKE_EDITS = 15, /* Revocations and tombstones list edits. */
+    LEVEL_LATE_COMMITS = 15,   /* Every reset of a consumer is recorded with its owner. */
+    LEVEL_REACTOR_TAGS = 15,   /* Reactions are tagged by author and message. */
+    LEVEL_UNDELETE = 15,       /* A deleted group keeps its events for a week. */
+    LEVEL_REQUESTS = 15,       /* Transactions may have a `request`. */
+    LEVEL_REVOKE_EDITS = 15,   /* Revocations and tombstones list edits. */
+    LEVEL_GROUP_CHANNELS = 15, /* A user group has channels, or a group of the provider. */
 
     LEVEL_FLOOR = 14, /* The highest level of the previous release. */
     LEVEL_MAX = 15,

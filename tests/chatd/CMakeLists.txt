@@ -276,6 +276,16 @@ virtual_test(repair_test parley_sim_grid
   groups/repair_test.c
   lib/people.c)
 target_link_libraries(repair_test PRIVATE parley_chat)
+virtual_test(group_channels_test parley_chat
+  lib/authenticator.c
+  lib/browser.c
+  lib/examples.c
+  lib/people.c
+  lib/receiver.c
+  outbox/writes.c
+  usergroups/group_channels_test.c)
+target_link_libraries(group_channels_test PRIVATE PkgConfig::CRYPTO)
+target_link_options(group_channels_test PRIVATE LINKER:--wrap=client_txn)
 foreach(name consistency_test interruption_test outbox_test)
   virtual_test(${name} parley_chat
     lib/authenticator.c

@@ -572,6 +572,8 @@ const ADMINISTRATION = {
     })),
     'usergroup.get': withUserGroups('usergroup.get', { handle: 'team-0' }),
     'usergroup.delete': repeated('usergroup.delete', { handle: 'no-team' }, admin),
+    'usergroup.link': withUserGroups('usergroup.link', (f, { c }) => ({ handle: 'team-0', c })),
+    'usergroup.unlink': withUserGroups('usergroup.unlink', (f, { c }) => ({ handle: 'team-0', c })),
     'usergroup.members': withUserGroups('usergroup.members', { handle: 'team-0' }),
     'usergroup.reach': withUserGroups('usergroup.reach', (f, fields) => fields),
     usergroups: withUserGroups('usergroups', {}),

@@ -50,7 +50,7 @@ const MAY_FAIL = [
     /^keys\.\w+ (device\w*|one_time_keys|secrets|signed|users|type|messages)$/,
     /^(action|command|me\.password|me\.passkey\.new|me\.photo|admin\.set|chat\.role) /,
     /^org\.set (logo|channels)$/,
-    /^usergroup\.set ldap$/,
+    /^usergroup\.set (ldap|oidc)$/,
     /^emoji\.add (data|offset)$/,
     /^draft\.set text$/, // Its quotes count too.
 ];

@@ -37,6 +37,6 @@
  * @property {string} [rule] - the notification preference
  */
 
-/** @typedef {{u: string, role: string}} Member */
+/** @typedef {{u: string, role: string, via?: string}} Member */
 
 export {};

@@ -8,7 +8,7 @@ export const MEMBERS_MAX = 1000; // The list of a larger group ends there.
  * Returns the list after an event, or the same list if the event is not about members. The list may
  * be newer than the event, as long as all later events are applied too.
  * @param {Member[]} members - sorted by id
- * @param {{k: string, s: number, u: string, b?: {users?: string[], user?: string, role?: string}}} event
+ * @param {{k: string, s: number, u: string, b?: {users?: string[], user?: string, role?: string, via?: string}}} event
  * @param {boolean} partial - the group has more members after the end of the list
  * @returns {Member[]}
  */
@@ -26,6 +26,6 @@ export function membersAfter(members, { k, s, u, b }, partial) {
     for (const member of members) named.delete(member.u);
     const added = [...named]
         .filter((user) => !partial || user < (members.at(-1)?.u ?? ''))
-        .map((user) => ({ u: user, role: 'member', joined: s }));
+        .map((user) => ({ u: user, role: 'member', joined: s, ...(b?.via && { via: b.via }) }));
     return [...members, ...added].sort((x, y) => (x.u < y.u ? -1 : 1));
 }

@@ -143,6 +143,8 @@ const WORDS = new Map([
                 : t('Limited users to seeing people who share a channel with them'),
     ],
     ['usergroup.set', ({ how }) => t('Saved the user group {how}', { how })],
+    ['usergroup.link', ({ on, how }) => t('Added the user group {how} to {on}', { on, how })],
+    ['usergroup.unlink', ({ on, how }) => t('Removed the user group {how} from {on}', { on, how })],
     ['usergroup.delete', ({ how }) => t('Deleted the user group {how}', { how })],
     ['emoji.add', ({ how }) => t('Added the emoji {how}', { how })],
     ['emoji.remove', ({ how }) => t('Removed the emoji {how}', { how })],

@@ -10,7 +10,7 @@ import { attempt, entry, formDialog, List, named, rowMenu, select } from './cons
 
 const MEMBERS_MAX = 1000; // The server's limits.
 const FIELD_USERS_MAX = 900;
-const BYTES_MAX = { handle: 64, about: 128, ldap: 512 };
+const BYTES_MAX = { handle: 64, about: 128, ldap: 512, oidc: 256 };
 
 const tooMany = () => t('A user group can notify at most {n} people.', { n: MEMBERS_MAX });
 
@@ -38,8 +38,10 @@ function reword(refusal, isNew) {
     const texts = {
         VER: isNew ? t('This name is already taken. Choose another one.') : changed,
         GONE: t('This user group has been deleted.'),
+        DENIED: t('This user group is in a private channel to which you cannot add people.'),
         handle: t('Use letters of one alphabet and digits, with hyphens instead of spaces.'),
     };
+    if (!refusal.err?.msg?.includes('private channel')) delete texts.DENIED;
     const text = texts[refusal.t === 'FIELD' ? refusal.err.msg.split(' ')[0] : refusal.t];
     throw text ? new Error(text) : refusal;
 }
@@ -68,15 +70,16 @@ async function groupDialog(client, saved, handle) {
         client.session.request(op, fields).catch((refusal) => reword(refusal, !handle));
     const group = handle
         ? await request('usergroup.get', { handle })
-        : { about: '', ldap: '', users: [], ver: 0 };
+        : { about: '', ldap: '', oidc: '', users: [], ver: 0 };
     await client.people.load(group.users);
     const members = new Set(/** @type {string[]} */ (group.users));
     const names = new NamesField({ client }, 'user-group-names', {});
     const sources = Object.entries({
         manual: t('Chosen here'),
         ldap: t('Taken from the company directory'),
+        oidc: t('Taken from single sign-on'),
     });
-    let source = group.ldap ? 'ldap' : 'manual';
+    let source = group.ldap ? 'ldap' : group.oidc ? 'oidc' : 'manual';
 
     /** @param {() => void} draw */
     const fields = (draw) => {
@@ -97,8 +100,10 @@ async function groupDialog(client, saved, handle) {
             labeled(t('Members'), select(t('Members'), sources, source, choose)),
             source === 'ldap'
                 ? textField(t('LDAP group (DN)'), 'ldap', group.ldap, 'cn=oncall,dc=example,dc=org')
-                : [labeled(t('Add people'), names.input), names.note, names.list],
-            memberList(client, members, source !== 'ldap' && remove),
+                : source === 'oidc'
+                  ? textField(t('Group at the identity provider'), 'oidc', group.oidc)
+                  : [labeled(t('Add people'), names.input), names.note, names.list],
+            memberList(client, members, source === 'manual' && remove),
             hint(tooMany()),
         ];
     };
@@ -107,8 +112,8 @@ async function groupDialog(client, saved, handle) {
         fields,
         t('Save'),
         async (values) => {
-            const { about, ldap = '' } = values;
-            const users = ldap ? undefined : [...new Set([...members, ...(await names.users())])];
+            const { about, ldap = '', oidc = '' } = values;
+            const users = ldap || oidc ? undefined : [...new Set([...members, ...(await names.users())])];
             if (users && users.length > MEMBERS_MAX) throw new Error(tooMany());
             const typed = handle ?? values.handle.trim().replace(/^[@\uff20]/, '');
             const add = users?.splice(FIELD_USERS_MAX);
@@ -116,6 +121,7 @@ async function groupDialog(client, saved, handle) {
                 handle: typed,
                 about,
                 ldap,
+                oidc,
                 users,
                 ...(add?.length && { add }),
                 ver: group.ver,
@@ -148,7 +154,7 @@ export function userGroupsScreen(app) {
     const edit = (handle) => attempt(app, () => groupDialog(client, changed, handle));
     /** @param {UserGroup} group */
     const row = (group) => {
-        const { handle, about, count, sync } = group;
+        const { handle, about, count, sync, oidc } = group;
         const name = `@${handle}`;
         const remove = attempt(app, async () => {
             if (!(await confirmDialog(t('Delete the user group {name}?', { name }), t('Delete'))))
@@ -158,7 +164,7 @@ export function userGroupsScreen(app) {
         });
         return entry(
             glyph('people'),
-            named(name, sync && 'LDAP'),
+            named(name, sync ? 'LDAP' : oidc && 'OIDC'),
             [tn('{n} member', '{n} members', count), about, problemOf(group)],
             rowMenu(name, () => [
                 { label: t('Edit'), act: edit(handle) },

@@ -9,7 +9,7 @@ import { namedLike, plain } from '../../js/base/words.js';
 import { t, tn } from '../i18n/i18n.js';
 import { glyph } from '../ui/kit.js';
 
-/** @typedef {{handle: string, about: string, count: number, sync?: string}} UserGroup */
+/** @typedef {{handle: string, about: string, count: number, sync?: string, oidc?: boolean}} UserGroup */
 
 const FRESH_MS = 60000;
 const RETRY_MS = 2000;

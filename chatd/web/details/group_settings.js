@@ -88,6 +88,7 @@ export function groupSettings(app, one) {
         </section>
         <div class="commands">
             ${command(mayInvite(client) && !encrypted, 'link', t('Invite with a link'), () => inviteDialog(client, c))}
+            ${command(!client.isGuest && isChannel(client, c), 'people', t('User groups'), async () => (await loaded(import('./channel_groups.js')))?.channelGroupsDialog(client, c))}
             ${command(hooks, 'plus', t('Add a webhook'), async () => (await loaded(import('../admin/webhook.js')))?.hookDialog(client, c))}
         </div>
         <details class="details-section moderation">

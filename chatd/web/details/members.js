@@ -47,7 +47,7 @@ export function memberList(app, one, limit) {
 }
 
 /** @param {App} app @param {Conversation} one @param {Member} member */
-function line(app, one, { u, role }) {
+function line(app, one, { u, role, via }) {
     const { client } = app;
     if (isBot(u)) client.people.look(u); // No push reports that a bot was suspended.
     const { name, title, suspended, deactivated } = client.people.of(u);
@@ -58,6 +58,7 @@ function line(app, one, { u, role }) {
         suspended && t('suspended'),
         deactivated && t('Deactivated'),
         !one.info?.direct && roles()[role],
+        via && `\u2068@${via}\u2069`,
         trustIn(app, u),
     ];
     /** @param {Event} event */

@@ -1,7 +1,7 @@
 /* join_runs.js -- folds consecutive joins into one line. Pure.
  *
  * A line still says who added whom: it has either people who joined by themselves, or people whom
- * the same member added. The reader's own join keeps its line. */
+ * the same member added. The reader's own join keeps its line, and so does a user group's. */
 
 import { sameDay } from '../ui/time.js';
 
@@ -23,12 +23,12 @@ export class JoinRuns {
 
     /**
      * Returns false for a join that is left to the caller.
-     * @param {{s: number, u: string, ts: number, at?: number, b?: {users?: string[]}}} event
+     * @param {{s: number, u: string, ts: number, at?: number, b?: {users?: string[], via?: string}}} event
      */
     take({ s, u, b, ts: stored, at: ts = stored }) {
         const added = (b?.users ?? []).filter((user) => user !== u);
         const [by, users] = added.length > 0 ? [u, added] : ['', [u]];
-        if (users.includes(this.me)) return false;
+        if (users.includes(this.me) || b?.via) return false;
         let run = this.runs.at(-1);
         const open = run && run.row === this.rows.at(-1) && sameDay(run.row.ts, ts);
         if (!open || run?.by !== by || run.length === RUN_MAX) {

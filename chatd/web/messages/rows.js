@@ -380,6 +380,10 @@ export function systemText({ u, k, b }, me, nameOf = (user) => user) {
     };
     const users = b?.users ?? [];
     const others = users.filter((user) => user !== u);
+    if (b?.via && (k === 'join' || k === 'kick')) {
+        const values = { names: listNames(users.map((user) => nameOf(user)), 4), group: `@${b.via}` };
+        return k === 'join' ? t('{names} joined through {group}', values) : t('{names} left with {group}', values);
+    }
     switch (k) {
         case 'join':
             if (others.length > 0) return did('join', others);

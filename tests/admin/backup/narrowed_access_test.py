@@ -49,6 +49,32 @@ class NarrowedAccess(OneNodeCase):
         with self.subTest("the organization's policies"):
             self.assertEqual([cli("org", name).ok().stdout for name in POLICIES], policies)
 
+    def test_user_groups_give_no_access_back(self) -> None:
+        alice = self.alice
+        cli("user", "role", "u/alice", "admin").ok()
+        kept, unlinked, later = (alice.ask("chat.new", key=key, title=key)["c"] for key in "kul")
+        for handle in "team", "gone":
+            alice.do("usergroup.set", handle=handle, users=["bob", "cat"])
+        for chat in kept, unlinked:
+            alice.do("usergroup.link", handle="team", c=chat)
+        cli("backup", "backups").ok()
+        alice.do("usergroup.unlink", handle="team", c=unlinked)
+        alice.do("usergroup.delete", handle="gone")
+        for users in [], ["cat"]:
+            alice.do("usergroup.set", handle="team", users=users)
+        self.parley("backup", "revocations", "backups").ok()
+        self.restore("backups")
+
+        def members() -> list[list[str]]:
+            return [[one["u"] for one in alice.ask("chat.members", c=c)["members"]] for c in (kept, unlinked, later)]
+
+        self.assertEqual([one["handle"] for one in alice.ask("usergroups")["groups"]], ["team"])
+        self.assertEqual([one["title"] for one in cli("usergroup", "channels", "team", "--json").ok().json], ["k"])
+        alice.do("usergroup.link", handle="team", c=later)
+        self.assertEqual(members(), [["alice", "cat"], ["alice"], ["alice", "cat"]])
+        alice.do("usergroup.set", handle="team", users=[])
+        self.assertEqual(members(), [["alice"]] * 3)
+
     def test_removed_emoji_and_canceled_series_stay_gone(self) -> None:
         alice = self.alice
         cli("user", "role", "u/alice", "admin").ok()

@@ -292,6 +292,35 @@ class OpenLdap(LdapCase):
         self.assertEqual(after_sync()[1], ("failed", [cara.id]))
         self.assertEqual(cli("audit", "--action", "usergroup.set").ok().stdout.count("@oncall (1 member)"), 2)
 
+    def test_missing_people_keep_their_channels_until_that_is_confirmed(self) -> None:
+        missing = [f"temp{number}" for number in range(6)]
+        directory = self.begin("anna", "ben", "cara", *missing)
+        directory.set("admins", member=directory.dn("anna"))
+        anna, ben, cara, *temps = map(log_in, ["anna", "ben", "cara", *missing])
+        directory.modify(ldif(directory.dn("team"), objectClass="groupOfNames", cn="team",
+                              member=list(map(directory.dn, ["ben", *missing]))))
+        chat = anna.do("chat.new", key="k", title="Team")["c"]
+        anna.do("usergroup.set", handle="team", ldap=directory.dn("team"))
+        anna.do("usergroup.link", handle="team", c=chat)
+
+        def expect_members(*browsers: Browser) -> None:
+            self.assertEqual({one["u"] for one in anna.do("chat.members", c=chat)["members"]},
+                             {one.id for one in (anna, *browsers)})
+
+        self.sync()
+        expect_members(ben, *temps)
+        directory.set("team", member=list(map(directory.dn, ["cara", *missing])))
+        for name in missing:
+            directory.set(name, employeeType="former")
+        for _ in range(2):
+            self.failing_sync("confirm")
+            expect_members(cara, *temps)
+        self.sync("--force")
+        expect_members(cara)
+        directory.set("temp0", employeeType="staff")
+        self.sync()
+        expect_members(cara, temps[0])
+
     def test_a_guest_is_promoted_only_on_request(self):
         directory = self.begin("anna", "ben", "cara")
         directory.set("guests", member=[directory.dn("anna"), directory.dn("ben")])

@@ -370,6 +370,7 @@ static void hear_user_groups(void)
 {
     json_decref(ask_ok(&alice, "usergroup.set",
                        json_pack("{s:s, s:s}", "handle", "staff", "ldap", "cn=staff")));
+    json_decref(ask_ok(&alice, "usergroup.set", fill("{\"handle\":\"sso\",\"oidc\":\"all\"}")));
     json_decref(ask_ok(&alice, "usergroups", json_object()));
     json_t *users = json_array();
     for (int i = 0; i < 51; i++)
@@ -377,6 +378,12 @@ static void hear_user_groups(void)
     json_decref(
         ask_ok(&alice, "usergroup.set", json_pack("{s:s, s:o}", "handle", "many", "users", users)));
     json_decref(ask_ok(&alice, "usergroup.members", json_pack("{s:s}", "handle", "many")));
+    json_t *made = ask_ok(&alice, "chat.new", json_pack("{s:s}", "key", "many"));
+    json_t *chat = json_object_get(made, "c");
+    json_decref(
+        ask_ok(&alice, "usergroup.link", json_pack("{s:s, s:O}", "handle", "many", "c", chat)));
+    json_decref(ask_ok(&alice, "chat.members", json_pack("{s:O}", "c", chat)));
+    json_decref(made);
     json_decref(ask_ok(&alice, "send",
                        json_pack("{s:s, s:s, s:s, s:{}, s:[s]}", "c", "d/alice/uma", "key", "staff",
                                  "k", "msg", "b", "ment", "@group:staff")));

@@ -1,4 +1,6 @@
 /* tests/model/ops/usergroups.mjs -- managing user groups. messages.mjs mentions them. */
+import { ifChanged } from '../audit_log.mjs';
+import { chatSettles } from '../barriers.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { needsMember, needsOrgAdmin, refuse, seesPerson } from '../rules.mjs';
 
@@ -21,7 +23,28 @@ export function groupMention(t, chat, sender, root) {
     return { ment: [`@group:${handle}`], mentioned: new Set(reached) };
 }
 
+/* A group of a channel's own members comes and goes, and must take none of them along. */
+const visitChannel = step(false, async (t) => {
+    const user = t.choose.orgAdmin();
+    if (!user.isAdmin || !user.active || user.silenced) return;
+    const fits = (chat) =>
+        chat.members.get(user)?.role === 'owner' && !chat.archived && !chat.isGroupDm;
+    const limit = t.world.groups.length + 1;
+    const chat = t.world.groups.find(fits) ?? (await t.do('chat.new', { user, limit }));
+    if (!chat) return;
+    const [, handle] = HANDLES;
+    const users = [...chat.members.keys()].filter((one) => !one.isProgram).slice(0, 20);
+    if (!(await t.request(user, 'usergroup.set', { handle, users: ids(users) }))) return;
+    t.world.userGroups.set(handle, users);
+    for (const op of ['usergroup.link', 'usergroup.unlink'])
+        await t.request(user, op, { handle, c: chat.id }, [], { audit: [ifChanged(true, op, chat.id)] });
+    chatSettles(t, chat);
+});
+
 export default {
+    'usergroup.link': { ...visitChannel, weight: 0.2 },
+    'usergroup.unlink': { ...visitChannel, weight: 0.2 },
+
     'usergroup.set': step(false, async (t, { user = t.choose.orgAdmin() }) => {
         const handle = t.random.pick(HANDLES);
         const users = t.choose.actors

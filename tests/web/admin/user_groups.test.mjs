@@ -153,11 +153,29 @@ test('a large group and @here are highlighted only for those whom they reached',
     await alice.ask('usergroup.delete', { handle: 'staff' });
 });
 
+test('an administrator adds the group to a channel, and removes it', async () => {
+    await openChat(page);
+    await page.getByTitle('2 members').click();
+    await page.locator('.command-row', { hasText: 'User groups' }).press('Enter');
+    const dialog = page.getByRole('dialog', { name: 'User groups' });
+    await dialog.getByRole('button', { name: 'Add' }).press('Enter');
+    const remove = dialog.getByRole('button', { name: /Remove.*@oncall/ });
+    await remove.waitFor();
+    await has(page, 'cleo joined through @oncall');
+    await page.locator('.member', { hasText: 'cleo' }).getByText('@oncall').waitFor();
+    await check('channel-groups');
+    await remove.press('Enter');
+    await press('Remove');
+    await has(page, 'cleo left with @oncall');
+    await dialog.getByText('No user groups').waitFor();
+    await page.keyboard.press('Escape');
+});
+
 test('the group is handed to the directory, and deleted', async () => {
     await openConsole();
     await press('Actions for @oncall');
     await press('Edit', 'menuitem');
-    await page.getByRole('combobox', { name: 'Members' }).press('End');
+    await page.getByRole('combobox', { name: 'Members' }).selectOption('ldap');
     await page.getByLabel('LDAP group').fill('cn=oncall,dc=example,dc=org');
     await save();
     await page.getByText('Waiting for the next sync').waitFor();

@@ -372,8 +372,10 @@ async function sessionByHttp(name, edit = (url) => url) {
         url = new URL(edit(response.headers.get('location')), url);
     }
     if (url.hash !== '#signin=in') return url.hash;
-    return async (op) =>
-        (await request(new URL(`/v1/${op}`, url), { method: 'POST', body: '{}' })).json();
+    return async (op, fields = {}) => {
+        const body = JSON.stringify(fields);
+        return (await request(new URL(`/v1/${op}`, url), { method: 'POST', body })).json();
+    };
 }
 
 /* The same, but it returns the user's role instead of the function. */
@@ -433,6 +435,29 @@ test('a guest cannot become a member by removing the groups scope', async (t) =>
     const usual = provider.claimsOf.bind(provider);
     t.mock.method(provider, 'claimsOf', (id) => ({ ...usual(id), groups: ['guests'] }));
     assert.equal(await logInByHttp('gil', (url) => url.replace(/(%20|\+)groups/, '')), 'guest');
+});
+
+test("the provider's groups bring channels, also where they decide no role", async (t) => {
+    const { cluster } = pages;
+    const secret = await cluster.file('oidc.secret', `${provider.secret}\n`);
+    const settings = ['--oidc', provider.issuer, '--oidc-client', provider.client];
+    provider.renew('teams', { groupsScope: true, idClaims: ['name'] });
+    await cluster.stopFront(1);
+    await cluster.startFront(1, [...settings, '--oidc-secret', secret]);
+    const { c } = await cluster.user('founder').ask('chat.new', { key: 'sales', title: 'sales' });
+    await cluster.parley('usergroup', 'create', 'sellers', '--oidc', 'Sales');
+    await cluster.parley('usergroup', 'link', 'sellers', 'sales');
+    const usual = provider.claimsOf.bind(provider);
+    let groups = ['Sales'];
+    t.mock.method(provider, 'claimsOf', (id) => ({ ...usual(id), groups }));
+    t.after(() => (provider.userinfoStatus = 200));
+    const role = async () => (await (await sessionByHttp('sam'))('chat.get', { c })).role;
+
+    assert.equal(await role(), 'member');
+    groups = undefined; // Providers leave out an empty claim.
+    for (provider.userinfoStatus of [503, 429]) assert.equal(await role(), 'member');
+    provider.userinfoStatus = 200;
+    assert.equal(await role(), undefined);
 });
 
 test('a client that may not request the groups scope logs in without it', async () => {
