@@ -32,6 +32,7 @@
 #include "admin/cli/sync.h"
 #include "admin/cluster/advice.h"
 #include "admin/cluster/backup_report.h"
+#include "admin/cluster/backups/progress.h"
 #include "admin/cluster/cold_nodes.h"
 #include "admin/cluster/conditions.h"
 #include "admin/data/hot_rule.h"
@@ -272,6 +273,18 @@ static int record_success(struct job *job)
     return verified_record(job->link, &job->backup);
 }
 
+/* The service keeps a head in the repository, but it may not be running, or may not have noticed
+ * yet that the repository was emptied. */
+static int require_head(struct job *job)
+{
+    struct task *task = job->link->task;
+    struct backup_progress *progress = task_alloc(task, sizeof(*progress));
+    /* After an error, assume that there is a service, which only makes a restore wait. */
+    bool has_service =
+        backup_progress_read(task, job->repository.id, progress) != 0 || progress->version != 0;
+    return head_list_nodes(&job->folder, &job->survey.map, has_service);
+}
+
 /* Make one backup. Save the revocations first: every backup needs them, and saving them detects a
  * rollback. Save them again just before the manifest, because copying may take hours. Unreadable
  * settings or S3 objects fail the command, but the cluster's data is still saved. */
@@ -286,8 +299,7 @@ static int backup_make(struct job *job)
     if (rv != 0) return rv;
     rv = revocations_update(folder, job->rolled_back ? REVOCATIONS_REBUILD : REVOCATIONS_WAIT,
                             &time_ms);
-    /* The service keeps a head in the repository, but it may not be running. */
-    if (rv == 0 && job->repository.id != 0) rv = head_list_nodes(folder, &job->survey.map);
+    if (rv == 0 && job->repository.id != 0) rv = require_head(job);
     if (rv == 0) rv = at_rest_write(folder, at_rest_is_on(&job->survey));
     if (rv == 0) rv = copy_rows(job);
     int objects_rv = rv == 0 ? copy_objects(job) : 0;

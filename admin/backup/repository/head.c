@@ -16,7 +16,7 @@ enum {
     VERSION = 1,
     FILE_BYTES_MAX = 64 * 1024,
     RENEWAL_MS_MAX = 10 * 60 * 1000,
-    DEFAULT_RENEWAL_MS = 30 * 1000,  /* Assumed if the head is damaged. */
+    DEFAULT_RENEWAL_MS = 30 * 1000,  /* Assumed if the head is damaged or lost. */
     HEADLESS_RENEWAL_MS = 10 * 1000, /* Version 0.5 stores a segment every 5 s if it is in use. */
     POLLS = 10,
 };
@@ -147,7 +147,8 @@ static const char *newest_of(json_t *names)
     return newest;
 }
 
-int head_list_nodes(const struct backup_folder *folder, const struct identity *map)
+int head_list_nodes(const struct backup_folder *folder, const struct identity *map,
+                    bool has_service)
 {
     struct task *task = folder->link->task;
     json_t *names = db_json(task, json_object());
@@ -162,7 +163,8 @@ int head_list_nodes(const struct backup_folder *folder, const struct identity *m
     if (head.cluster == map->cluster &&
         (head.renewal_ms > 0 || slice_equal(head.nodes, addresses_of(task, map))))
         return 0;
-    int rv = head_store(folder, 0, map, &(struct repository_head){0});
+    int rv =
+        head_store(folder, has_service ? DEFAULT_RENEWAL_MS : 0, map, &(struct repository_head){0});
     err = rv == 0 ? delete_all(folder, names) : 0;
     return err == 0 ? rv : folder_fail(folder, path_of(folder, ""), err);
 }

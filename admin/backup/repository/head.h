@@ -25,8 +25,10 @@ struct repository_head {
  * the nodes of `map`. Delete the earlier heads. */
 MUST_CHECK int head_store(const struct backup_folder *folder, uint64_t renewal_ms,
                           const struct identity *map, struct repository_head *head);
-/* Make sure that a head lists the nodes even if no service runs. Such a head is not a lease. */
-MUST_CHECK int head_list_nodes(const struct backup_folder *folder, const struct identity *map);
+/* Make sure that a head lists the nodes even if no service runs. Such a head is not a lease, unless
+ * `has_service` is set: it then stands in for a lease that was lost with the repository's files. */
+MUST_CHECK int head_list_nodes(const struct backup_folder *folder, const struct identity *map,
+                               bool has_service);
 /* Whether the head can be read back. This prints nothing. */
 bool head_is_stored(const struct backup_folder *folder, const struct repository_head *head);
 /* Fail if a cluster still writes to the repository that has `folder`. With a lease, this takes one

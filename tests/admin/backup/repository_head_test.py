@@ -91,6 +91,16 @@ class Folder(Machine, MonthlyCase):
         with Repeating(lambda number: shutil.copy(first, first.with_name(f"{number}.new")), pause=0.2):
             self.parley("restore", "--nodes", at(2)).want("as in version 0.5", 1, "has just written")
 
+    def test_a_backup_that_refills_the_repository_makes_a_restore_wait_for_the_service(self):
+        self.cluster.start(2)
+        with paused(self.writer.pid):
+            for name in os.listdir("backups"):
+                shutil.rmtree(Path("backups", name))
+            self.parley("backup").ok()
+            restore = self.cluster.spawn("restore", self.tested / "parley", "restore", "--nodes", at(2))
+            restore.says("in case a cluster still writes to it")
+        restore.says("has just written")
+
     def test_a_take_over_by_version_0_5_stops_nothing_and_can_be_undone(self):
         """That version left no record of it, and rehearsals took over too."""
         self.writer.kill()
