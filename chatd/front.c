@@ -18,7 +18,7 @@ enum { LOCKSTEP_CONNS_MAX = 1000 };
 /* The worker begins the first job even if it cannot find the cluster. */
 static const struct job *const JOBS[] = {&HEALTH_JOB,    &OUTBOX_JOB, &SWEEPS_JOB,
                                          &PUSH_JOB,      &RELAY_JOB,  &DIRECTORY_BACKFILL_JOB,
-                                         &LDAP_SYNC_JOB, &TIMERS_JOB};
+                                         &PROVISION_JOB, &TIMERS_JOB};
 
 int front_worker_create(const struct front *front, bool first, struct worker **out)
 {

@@ -143,6 +143,7 @@ static void announce_skills(struct worker *worker)
                               (config->apps.apns.server != NULL ? SKILL_APNS : 0) |
                               (config->apps.fcm.server != NULL ? SKILL_FCM : 0) |
                               (config->ldap.urls_count > 0 ? SKILL_LDAP : 0) |
+                              (config->oidc.issuer != NULL ? SKILL_OIDC : 0) |
                               (config->mail.server != NULL ? SKILL_MAIL : 0));
 }
 
@@ -254,7 +255,7 @@ static void stop_poll(struct env_timer *timer)
     const struct worker_signins *signins = &worker->signins;
     bool late = env_now_ms(worker->env) >= worker->stop.at_ms;
     bool busy = signins->open + signins->hashing + signins->mailing + worker->stop.searching > 0 ||
-                worker->signins.ldap.running > 0 || worker->signins.ldap.syncing;
+                signins->ldap.running > 0 || signins->ldap.syncing || signins->renewing;
     worker->stop.late = late;
     bool handing_over = feeds_held(worker) > 0 && client_is_serving(worker->client) &&
                         env_now_ms(worker->env) < worker->stop.handover_ms;

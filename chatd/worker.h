@@ -158,7 +158,8 @@ enum job_skill {
     SKILL_LDAP = 8,
     /* Every front-end has these two, but version 0.5 still assigns timers by them. */
     SKILL_TIMERS = 16,
-    SKILL_SERIES = 32
+    SKILL_SERIES = 32,
+    SKILL_OIDC = 64
 };
 struct worker_jobs {
     struct outgoing *outgoing; /* Asks servers that users name. */
@@ -194,6 +195,7 @@ struct worker_signins {
      * logins. It is created on first use. */
     struct outgoing *outgoing;
     uint64_t quiet_ms; /* Until then the log says no more of them. */
+    bool renewing;     /* Refresh tokens are in use, and their successors must be stored. */
     struct worker_ldap ldap;
     struct tenant *tenants; /* The namespaces that have logged in. streams/tenant.c writes it. */
 };

@@ -2,7 +2,7 @@
 #include "admin/cli/audit.h"
 #include "admin/cli/cli.h"
 #include "admin/cluster/conditions.h"
-#include "chatd/db/search_control.h"
+#include "chatd/db/search/control.h"
 #include "chatd/proto/json.h"
 
 enum {

@@ -13,7 +13,7 @@ struct sync_flags {
 static const struct command_option OPTIONS[] = {
     {"dry-run", NULL, "Print what would change, and change nothing",
      OPTION_FLAG(sync_flags, dry_run)},
-    {"force", NULL, "Deactivate people even if there are unusually many",
+    {"force", NULL, "End missing people's sessions for good, even if there are unusually many",
      OPTION_FLAG(sync_flags, force)},
     {"promote-guests", NULL, "Also promote the guests who are not in ldap-guests",
      OPTION_FLAG(sync_flags, promote_guests)},
@@ -32,7 +32,8 @@ static void add_rows(struct task *task, struct output_table *table, const struct
                              "update profile",
                              "log out",
                              "finish",
-                             "update logins"};
+                             "update logins",
+                             "log out after a password change"};
     struct item_view item = {0};
     /* If the name cannot be read, the row shows only the user's id. */
     (void)!db_get(task, KEY(USER_STREAM, slice_str(user)), slice_str(USER_NAME), &item);
@@ -91,6 +92,8 @@ static int run(struct cli *cli)
         if (rv != 0) return rv;
         sync_apply(task, &sync);
         record_end(cli->link, audit, sync.why == NULL ? 0 : ERR_REJECTED);
+    } else if (!flags->dry_run) {
+        sync_apply(task, &sync); /* This only renews the leases. */
     }
     print(task, &sync, flags->dry_run);
     /* Report the success, to clear any health warning about LDAP sync. Errors are ignored, because

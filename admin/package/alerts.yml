@@ -228,9 +228,16 @@ groups:
       - alert: ParleyLdapSyncFails
         expr: max by (name) (chatd_health_condition{alert="ParleyLdapSyncFails"}) == 1
         for: 5m
-        labels: { severity: ticket }
+        labels: { severity: page }
         annotations:
-          summary: The LDAP sync fails, so people who have left may keep their sessions
+          summary: The LDAP sync fails, which locks its users out after a day
+          description: Run `parley status` for details and advice.
+      - alert: ParleyOidcSyncFails
+        expr: max by (name) (chatd_health_condition{alert="ParleyOidcSyncFails"}) == 1
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: The identity provider does not confirm its users, which locks them out after a day
           description: Run `parley status` for details and advice.
       - alert: ParleySearchFails
         expr: max by (name) (chatd_health_condition{alert="ParleySearchFails"}) == 1

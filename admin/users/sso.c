@@ -10,6 +10,7 @@
 #include "chatd/sso/oidc.h"
 #include "chatd/sso/oidc_groups.h"
 #include "chatd/sso/oidc_issuers.h"
+#include "chatd/sso/oidc_lease.h"
 #include "log/base/bytes.h"
 
 struct move_options {
@@ -149,6 +150,7 @@ static int replace_links(struct db_txn *txn, struct slice user, struct slice kee
     if (err == 0 && removed) err = identity_log_out(task, (struct identity_logout){.user = user});
     if (err != 0 || txn->txn.sets_count == 0) return err;
     if (removed) db_drop(txn, slice_str(LOGIN_EMAIL));
+    if (removed) oidc_lease_drop(txn);
     db_if_absent(txn, slice_str(USER_ERASED));
     account_put_notice(txn, USER_LOGIN_NOTICE, slice_str(""));
     err = db_commit(txn);

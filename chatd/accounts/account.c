@@ -133,6 +133,22 @@ int account_read(struct db_txn *txn, const char *prefix, uint32_t limit, struct 
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? ERR_NOT_FOUND : err;
 }
 
+struct store_query account_query(struct task *task, struct slice user, const char *const keys[],
+                                 size_t count)
+{
+    struct buf *picks = task_buf(task);
+    for (size_t i = 0; i < count; i++) {
+        buf_varint(picks, 1 + strlen(keys[i]));
+        buf_u8(picks, 0); /* A leading 0 marks the key as an attribute's, not a cursor's. */
+        buf_str(picks, keys[i]);
+    }
+    return (struct store_query){.kind = STORE_ITEMS,
+                                .stream = db_name(task, USER_STREAM, user),
+                                .picks = buf_bytes(picks),
+                                .limit_count = (uint32_t)count,
+                                .limit_bytes = 2 * VALUE_BYTES_MAX};
+}
+
 int account_commit(struct db_txn *txn)
 {
     int err = db_commit(txn);

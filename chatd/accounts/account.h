@@ -80,6 +80,9 @@ void account_put_notice(struct db_txn *txn, const char *key, struct slice by);
  * of the read. Returns ERR_NOT_FOUND if a check fails or the stream does not exist. */
 MUST_CHECK int account_read(struct db_txn *txn, const char *prefix, uint32_t limit,
                             struct slice *rows);
+/* Build a query for the attributes `keys` of a user's stream. */
+struct store_query account_query(struct task *task, struct slice user, const char *const keys[],
+                                 size_t count);
 /* Like db_commit, but returns ERR_NOT_FOUND if a check fails or the stream does not exist. */
 MUST_CHECK int account_commit(struct db_txn *txn);
 

@@ -134,12 +134,26 @@ static void evict_oldest(struct db_txn *txn, struct slice rows)
     prune_revoked(txn, rows, count);
 }
 
+/* Refuse the login if the account's lease, with the changes in `txn`, has ended. */
+static int require_lease(struct rpc *rpc, const struct txn *txn, struct slice rows)
+{
+    struct leases leases = leases_of(rows);
+    for (const struct txn_set *set = txn->sets; set < txn->sets + txn->sets_count; set++)
+        (void)leases_apply(&leases, USER_LEASE,
+                           &(struct item_view){.key = set->key, .value = set->value});
+    enum refusal refusal =
+        refusal_of_lease(rpc->worker, leases_end(&leases, &rpc->worker->org.renewals));
+    if (refusal == REFUSAL_NONE) return 0;
+    return rpc_fail(rpc, refusal_fault(refusal, FAULT_DENIED), "%s", refusal_text(refusal));
+}
+
 static int commit_session(struct rpc *rpc, struct db_txn *txn, struct slice secret,
                           const struct browser_login *login)
 {
     struct task *task = rpc->task;
     struct slice rows, agent = rpc->http->agent, hash = account_key(task, "", secret);
     int err = read_sessions(txn, &rows);
+    if (err == 0) err = require_lease(rpc, &txn->txn, rows);
     if (err != 0) return err;
 
     struct buf *value = task_buf(task);
@@ -221,6 +235,7 @@ int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login log
     struct audit *audits[3] = {0};
     struct slice secret = account_secret(rpc->task);
     int err = login.by_ldap ? 0 : ldap_check_login(rpc, txn);
+    if (login.by_ldap) lease_put_renewable(txn, LEASE_LDAP);
     if (err == 0) err = check_second_factor(rpc, txn, &login);
     if (err == 0) err = audit_login(rpc, &txn->txn, user, login.how, &audits[0]);
     if (err == 0) err = audit_removal(rpc, &txn->txn, USER_TOTP, "factor.disable", &audits[1]);

@@ -34,8 +34,8 @@ struct browser_login {
  * also records if `txn` changes the user's administrator role or removes a second factor.
  *
  * Returns ERR_NOT_FOUND if the account does not exist or is deactivated, or if a check of `txn`
- * failed. Returns ERR_PERM if the second factor check (second_factor.h) or the LDAP check
- * (ldap_check.h) has already refused the request. */
+ * failed. Returns ERR_PERM if the second factor check (second_factor.h), the LDAP check
+ * (ldap_check.h) or a lease that has ended has already refused the request. */
 MUST_CHECK int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login login);
 
 /* Add changes to `txn` that revoke all of the user's sessions, tokens and reset links. `rows` must

@@ -112,6 +112,7 @@ int ldap_check_login(struct rpc *rpc, struct db_txn *txn)
     db_if_version(txn, slice_str(USER_MANAGED), id.version);
     if (id.version == 0) return 0;
     err = ldap_check_person(rpc, ASK_BY_ID, id.value, &person);
+    lease_put_renewable(txn, LEASE_LDAP);
     /* Without a password, the directory has no chance to refuse an expired account itself. */
     return err == 0 && person->maybe_disabled
                ? refuse(rpc, "cannot read accountExpires or userAccountControl")

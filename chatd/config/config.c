@@ -18,6 +18,9 @@
 
 enum {
     UPGRADE_DAYS_DEFAULT = 7,
+    /* A leaver is out within 10 minutes even if the job moves to another front-end meanwhile. */
+    OIDC_INTERVAL_S_DEFAULT = 240,
+    OIDC_INTERVAL_S_MAX = 6 * 3600,
     OIDC_DAYS_DEFAULT = 7,
     OIDC_DAYS_MAX = 365,          /* As long as any browser is signed in. */
     MEMORY_BYTES_MIN = 128 << 20, /* One password hash takes half of it. */
@@ -172,6 +175,8 @@ SETTER(oidc_admins, config_text, &config->oidc.admins)
 SETTER(oidc_guests, config_text, &config->oidc.guests)
 SETTER(oidc_secret, config_secret, &config->oidc.secret)
 SETTER(oidc_days, config_number, &config->oidc.days, 1, OIDC_DAYS_MAX, "1 to 365 days")
+SETTER(oidc_interval, config_seconds, &config->oidc.interval_s, 1, OIDC_INTERVAL_S_MAX,
+       "expected 1 to 21600 seconds, or a duration such as 4m or 1h")
 
 SETTER(ldap_url, config_list, config->ldap.urls, &config->ldap.urls_count, ldap_setting_check_url)
 _Static_assert((int)LDAP_URLS_MAX == CONFIG_LIST_MAX, "config_list fills the URLs");
@@ -501,6 +506,9 @@ static const struct option OPTIONS[] = {
      set_oidc_guests},
     {"oidc-days", "1-365", "end single sign-on sessions after this many days (default: 7)",
      set_oidc_days},
+    {"oidc-sync-interval", "SECONDS",
+     "ask the provider this often whether each user still has access (default: 240)",
+     set_oidc_interval},
     {.help = "LDAP and Active Directory"},
     {"ldap-url", "URL ...",
      "check passwords and sync accounts with this server: ldaps://HOST or ldap://HOST (StartTLS); "
@@ -518,7 +526,7 @@ static const struct option OPTIONS[] = {
      set_ldap_admins},
     {"ldap-guests", "DN", "give the guest role to members of this LDAP group", set_ldap_guests},
     {"ldap-sync-interval", "SECONDS",
-     "deactivate people who have left, and update roles and names, this often (default: 120)",
+     "suspend people who have left, and update roles and names, this often (default: 120)",
      set_ldap_interval},
     {.help = "Your own tokens (JWT)"},
     {"key", "ALG:KID:FILE ...",
@@ -821,7 +829,8 @@ static void remove_services(struct front_config *config)
     free(config->oidc.secret);
     free(config->oidc.admins);
     free(config->oidc.guests);
-    config->oidc = (struct front_oidc){.days = OIDC_DAYS_DEFAULT};
+    config->oidc =
+        (struct front_oidc){.days = OIDC_DAYS_DEFAULT, .interval_s = OIDC_INTERVAL_S_DEFAULT};
     config_list_free(config->opensearch.urls, &config->opensearch.urls_count);
     free(config->opensearch.login);
     free(config->opensearch.ca);
@@ -848,7 +857,7 @@ int front_config_read(int argc, char **argv, struct front_config *config,
     *config = (struct front_config){
         .logging = LOGGING_DEFAULT,
         .upgrade_days = UPGRADE_DAYS_DEFAULT,
-        .oidc = {.days = OIDC_DAYS_DEFAULT},
+        .oidc = {.days = OIDC_DAYS_DEFAULT, .interval_s = OIDC_INTERVAL_S_DEFAULT},
         .ldap = {.interval_s = LDAP_INTERVAL_S_DEFAULT},
         .files = {.bytes_max = FILE_LIMIT_DEFAULT, .quota = 10 * FILE_LIMIT_DEFAULT},
         .limits = LIMITS_DEFAULT,

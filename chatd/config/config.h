@@ -30,6 +30,7 @@ struct front_oidc {
     char *admins;  /* The group of administrators; NULL: the provider does not say who is one. */
     char *guests;  /* The group of guests; NULL: the provider does not say who is one. */
     uint64_t days; /* So long people are signed in by it. */
+    uint64_t interval_s; /* How often the provider is asked whether people still have access. */
     const struct outbound_proxy *proxy; /* Borrowed. */
 };
 

@@ -13,6 +13,7 @@ target_sources(parley_chat PRIVATE
   group_state.c
   hold.c
   keys.c
+  lease.c
   life_cycle/hidden.c
   life_cycle/life_cycle.c
   life_cycle/purge.c
@@ -30,8 +31,8 @@ target_sources(parley_chat PRIVATE
   rank.c
   roster.c
   rows.c
-  search_control.c
-  search_leftovers.c
+  search/control.c
+  search/leftovers.c
   timers.c
   tombstone.c
   user_codec.c

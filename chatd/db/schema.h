@@ -278,7 +278,11 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 /* Tokens issued before this time are refused. Unlike USER_CUT, this cutoff does not affect browser
  * sessions. It is raised when old revocations are pruned, so that their tokens stay invalid. */
 #define USER_FLOOR "a/floor"
-#define USER_OFF "a/off" /* Present if the account is deactivated. */
+#define USER_OFF "a/off"      /* Present if the account is deactivated. */
+#define USER_LEASE "a/lease/" /* a/lease/<source> says until when access lasts (lease.h). */
+#define USER_LEASE_GUEST USER_LEASE "guest"
+#define USER_LEASE_LDAP USER_LEASE "ldap"
+#define USER_LEASE_OIDC USER_LEASE "oidc"
 /* Present if the user is a guest. A guest never has USER_RANK. */
 #define USER_GUEST "a/guest"
 /* Present if the user has a second factor in USER_TOTP. */
@@ -302,6 +306,8 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 #define USER_RESET "reset/"
 #define USER_RESET_CUT "reset-cut" /* Reset links created before this time are invalid. */
 #define USER_PROVIDER LOGIN_OIDC   /* login/oidc/<hash> is a login at the identity provider. */
+/* The token with which the identity provider renews the lease (chatd/sso/oidc_lease.h). */
+#define USER_REFRESH_TOKEN "refresh-token"
 /* The user has started to link the account to the identity provider (chatd/sso/oidc_link.h). */
 #define USER_LINKING "linking"
 /* The pending login by QR code (chatd/accounts/qr_request.h). */
@@ -313,13 +319,17 @@ static inline struct slice user_stream(char out[USER_STREAM_BYTES], struct slice
 /* A u64 hash of the profile last copied from the directory. The hashes of the user's LOGIN_ALIAS
  * streams may follow. */
 #define USER_MANAGED_PROFILE "managed/profile"
+/* A u64 that the directory changes together with the user's password. */
+#define USER_MANAGED_PASSWORD "managed/password"
 /* Set when the account changes, and dropped once the follow-up steps have finished. */
 #define USER_MANAGED_PENDING "managed/pending"
 /* The value of USER_MANAGED_PENDING if the user's sessions must still be ended. */
 #define PENDING_LOG_OUT "log out"
 /* The USER_PASSWORD of a managed account. It matches no password. */
 #define PASSWORD_MANAGED "managed"
-/* A u8 after the time in USER_OFF, which means that the LDAP sync deactivated the account. */
+/* A u8 after the time in USER_OFF, which means that the LDAP sync deactivated the account.
+ * Another u8 follows while the account is only suspended, and still has its sessions and passkeys.
+ */
 enum { OFF_LEFT_DIRECTORY = 1 };
 
 /* A bot has these attributes instead of an account (chatd/bots/bot.h). */
@@ -502,6 +512,7 @@ enum { OIDC_SESSION_LOGIN = 1 };
  * title. A value is the lock's u64 expiry time, followed by its holder. */
 #define LOCKS_STREAM "open/locks"
 #define LOCK_ADMINS "admins" /* Held while an administrator is giving up the role. */
+#define LOCK_OIDC "oidc"     /* Held while refresh tokens are in use. */
 #define LOCK_LDAP "ldap"     /* Held while the LDAP sync is changing accounts. */
 
 /* ---- A profile photo or the logo (chatd/db/photo.h) ---- */
@@ -599,6 +610,7 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE };
 #define ORG_ENCRYPTED "encrypted" /* Empty. Set before the first chat is encrypted. */
 /* The user whom `parley trace` is tracing: a u64 expiry time, then the user id as a slice. */
 #define ORG_TRACE "trace"
+#define ORG_LEASE "lease/" /* lease/<source> is that source's last renewal (lease.h). */
 
 /* The organization's profile (chatd/db/org_profile.h). Each field is text. */
 #define ORG_PROFILE "p/"
@@ -709,7 +721,7 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
 #define SHARED_STATE "s/" /* The attributes that start with s/<consumer> hold its state. */
 
 /* Each indexing front-end reports its status in a log store session on this stream
- * (chatd/db/search_control.h). */
+ * (chatd/db/search/control.h). */
 #define SEARCH_STREAM "sys/search"
 #define SEARCH_REBUILD "rebuild" /* The latest request of `parley search rebuild`. */
 /* opensearch/<prefix>-<hash> names the OpenSearch indexes in use. */

@@ -126,8 +126,20 @@ static void backup_failed(const struct health_facts *facts, struct buf *lines)
 
 static void ldap_sync_failed(const struct health_facts *facts, struct buf *lines)
 {
-    add_report(facts, REPORT_LDAP_SYNC,
-               "the LDAP sync failed, so people who have left may keep their sessions: ", lines);
+    add_report(facts, REPORT_LDAP_SYNC, "the LDAP sync failed: ", lines);
+}
+
+static void oidc_sync_failed(const struct health_facts *facts, struct buf *lines)
+{
+    add_report(facts, REPORT_OIDC_SYNC,
+               "the identity provider does not confirm who has access, so its users will be "
+               "locked out a day after it last did: ",
+               lines);
+}
+
+static void oidc_unconfirmed(const struct health_facts *facts, struct buf *lines)
+{
+    add_report(facts, REPORT_OIDC_UNCONFIRMED, "", lines);
 }
 
 static void backup_old(const struct health_facts *facts, struct buf *lines)
@@ -398,6 +410,18 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
                                   .advice = "Run `parley backup` to repair it"},
     [CONDITION_ROLLBACK] = {"rolled_back", "ParleyCheckFailed", "The cluster was rolled back",
                             FAULT, .of_cluster = rollback, .advice = BACKUP_LOG},
+    [CONDITION_LDAP_SYNC] = {"ldap_sync_failed", "ParleyLdapSyncFails", "The LDAP sync has failed",
+                             CONDITION_FAULT, .of_cluster = ldap_sync_failed,
+                             .advice = "Run `parley doctor ldap`"},
+    [CONDITION_LDAP_UNSYNCED] = {"ldap_unsynced", "ParleyLdapSyncFails",
+                                 "Nothing syncs the LDAP accounts",
+                                 CONDITION_FAULT | CONDITION_PROMPT,
+                                 .of_cluster = check_ldap_unsynced,
+                                 .advice = "Restore the settings and run `parley doctor ldap`, or "
+                                           "make each account local with `parley ldap unlink`"},
+    [CONDITION_OIDC_SYNC] = {"oidc_sync_failed", "ParleyOidcSyncFails",
+                             "The identity provider cannot be reached", CONDITION_FAULT,
+                             .of_cluster = oidc_sync_failed, .advice = "Run `parley doctor oidc`"},
     [CONDITION_NAMESPACE_FULL] = {"namespace_full", "ParleyNamespaceFull", "A namespace is full",
                                   FAULT, .of_cluster = namespace_full, .advice = NAMESPACES},
     [CONDITION_CERTIFICATE_URGENT] = {"certificate_urgent", "ParleyCertificateEnds",
@@ -433,13 +457,10 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
     [CONDITION_RETENTION_HELD] = {"retention_held", "ParleyClock", "Retention is behind the clock",
                                   CONDITION_ALL_NODES, .of_cluster = retention_held,
                                   .advice = CLOCK},
-    [CONDITION_LDAP_SYNC] = {"ldap_sync_failed", "ParleyLdapSyncFails", "The LDAP sync has failed",
-                             .of_cluster = ldap_sync_failed, .advice = "Run `parley doctor ldap`"},
-    [CONDITION_LDAP_UNSYNCED] = {"ldap_unsynced", "ParleyLdapSyncFails",
-                                 "Nothing syncs the LDAP accounts", CONDITION_PROMPT,
-                                 .of_cluster = check_ldap_unsynced,
-                                 .advice = "Restore the settings and run `parley doctor ldap`, or "
-                                           "make each account local with `parley ldap unlink`"},
+    [CONDITION_OIDC_UNCONFIRMED] =
+        {"oidc_unconfirmed", "ParleyNeedsAttention",
+         "The identity provider does not confirm some users", .of_cluster = oidc_unconfirmed,
+         .advice = "Let the client use refresh tokens, and run `parley doctor oidc`"},
     [CONDITION_BOT_SUSPENDED] = {"bot_suspended", "ParleyNeedsAttention",
                                  "A bot or webhook is suspended", CONDITION_PROMPT,
                                  .of_cluster = check_bot_suspended},

@@ -109,6 +109,8 @@ json_t *health_certificates(const struct health_facts *facts);
 #define REPORT_COLD_LOST "cold"
 #define REPORT_LDAP_SYNC "ldap"
 #define REPORT_LDAP_ACCOUNTS "ldap-accounts"
+#define REPORT_OIDC_SYNC "oidc"
+#define REPORT_OIDC_UNCONFIRMED "oidc-unconfirmed"
 #define REPORT_SUSPENDED_BOTS "bots"
 /* This kind of report is not a failure. Backups use it to record when their operator certificate
  * expires. */

@@ -169,7 +169,7 @@ void check_ldap_unsynced(const struct health_facts *facts, struct buf *lines)
     if (json_object_get(facts->reports, REPORT_LDAP_ACCOUNTS) != NULL && health_lacks_ldap(facts))
         buf_str(lines,
                 "there are LDAP accounts, but no running front-end has LDAP settings, so "
-                "their passwords fail, and people who have left keep their sessions");
+                "their passwords fail, and their users are locked out after a day");
 }
 
 void check_bot_suspended(const struct health_facts *facts, struct buf *lines)

@@ -40,6 +40,7 @@ static void check_done(struct permit *permit, int err)
     struct admission *admission = CONTAINER_OF(permit, struct admission, permit);
     admission->access.version = permit->user.version;
     admission->access.factor = permit->user.factor;
+    admission->access.leases = permit->user.leases;
     struct slice user = slice_from(admission_stream(admission), strlen(USER_STREAM));
     admission->checked(admission, err,
                        err == ERR_PERM ? refusal_text_for(permit->refusal, user) : NULL);
@@ -265,9 +266,33 @@ void access_record_device(struct admission *admission)
 
 /* ---- connected sessions ---- */
 
+/* Close the session if a lease has ended. Otherwise check again when the first one would end. */
+static void watch_leases(struct env_timer *timer)
+{
+    enum { CHECK_MS_MAX = 5 * 60 * 1000 }; /* The wall clock may jump. */
+    struct session *session = CONTAINER_OF(timer, struct session, access.lease_timer);
+    struct worker *worker = session->worker;
+    struct lease_expiry end = leases_end(&session->access.leases, &worker->org.renewals);
+    enum refusal refusal = refusal_of_lease(worker, end);
+    int64_t left_ms = end.at_ms - env_wall_ms(worker->env);
+    if (refusal != REFUSAL_NONE)
+        conn_close(session->conn, refusal == REFUSAL_UNCONFIRMED ? CLOSE_AWAY : CLOSE_TOKEN,
+                   refusal_text(refusal));
+    else if (end.at_ms != INT64_MAX)
+        env_timer_start(worker->env, timer,
+                        left_ms > 0 && left_ms < CHECK_MS_MAX ? (uint64_t)left_ms : CHECK_MS_MAX);
+}
+
+static void lease_item(struct session *session, const struct item_view *item)
+{
+    if (leases_apply(&session->access.leases, USER_LEASE, item))
+        watch_leases(&session->access.lease_timer);
+}
+
 static void owner_item(void *arg, const struct item_view *item)
 {
     struct session *session = arg;
+    lease_item(session, item);
     bool off = !item->dropped && slice_equal(item->key, slice_str(USER_OFF));
     bool demoted = item->dropped && slice_equal(item->key, slice_str(USER_RANK));
     if (off || (demoted && session->access.owner_by_rank))
@@ -312,6 +337,9 @@ void access_join(struct session *session, const struct admission *admission)
     access_update_user(session->person, &admission->permit);
     access_close(session);
     session->access = admission->access;
+    session->access.joined = true;
+    env_timer_init(&session->access.lease_timer, watch_leases);
+    watch_leases(&session->access.lease_timer);
     if (admission->permit.owner.id[0] != '\0') owner_follow(session, &admission->permit.owner);
     if (session->person->barred > session->access.version)
         conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
@@ -341,6 +369,7 @@ void access_close(struct session *session)
 {
     if (session->access.owner_tail != NULL) client_tail_close(session->access.owner_tail);
     session->access.owner_tail = NULL;
+    if (session->access.joined) env_timer_stop(session->worker->env, &session->access.lease_timer);
 }
 
 bool access_leave(const struct session *session, char key[ACCESS_KEY_BYTES], struct buf *value,
@@ -389,6 +418,8 @@ void access_item(struct person *person, const struct item_view *item)
     bool listed =
         key_strip(item->key, USER_DEVICE, &name) || key_strip(item->key, USER_BROWSER, &name);
     apply_restrictions(person, item);
+    for (struct session *s = person->sessions; s != NULL; s = s->next_own)
+        if (s->access.joined && item->version > s->access.version) lease_item(s, item);
     if (item->dropped || listed || slice_equal(item->key, slice_str(USER_GUEST))) return;
     if (slice_equal(item->key, slice_str(USER_SILENCE))) {
         silence_enforce(person);

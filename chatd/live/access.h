@@ -37,6 +37,9 @@ struct access {
     uint64_t version;   /* The version of the user's stream when access was last checked. */
     uint64_t written;   /* The last known version of the device's attribute, or 0. */
     struct factor_state factor;
+    struct leases leases;
+    struct env_timer lease_timer; /* Runs while the session has a lease. */
+    bool joined;                  /* access_join has been called. */
     char agent[AGENT_BYTES_MAX + 1];
 };
 

@@ -368,7 +368,8 @@ static void internal_checked(struct permit *permit, int err)
                                         .permit = permit};
     struct fault fault = {0};
     if (err == ERR_PERM)
-        (void)fault_set(&fault, FAULT_DENIED, "%s", refusal_text(permit->refusal));
+        (void)fault_set(&fault, refusal_fault(permit->refusal, FAULT_DENIED), "%s",
+                        refusal_text(permit->refusal));
     else if (err != 0)
         fault = fault_from_err(err);
     else if ((err = internal_admit(pending, &fault)) == ERR_BUSY)

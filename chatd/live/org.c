@@ -7,6 +7,7 @@
 #include "chatd/net/transport_csp.h"
 #include "chatd/worker.h"
 #include "log/base/pack.h"
+#include "raft/program/drill.h"
 
 enum { RETRY_MS = 1000 };
 
@@ -69,6 +70,7 @@ static void org_item(void *arg, const struct item_view *item)
 {
     struct org *org = arg;
     struct slice name;
+    if (!drill_is_active()) (void)leases_apply(&org->renewals, ORG_LEASE, item);
     if (key_strip(item->key, ORG_UNCONFIRMED, &name))
         apply_unconfirmed(org, name, item->value.len > 0);
     if (slice_equal(item->key, slice_str(ORG_TRACE))) apply_trace(org, item->value);
@@ -157,6 +159,9 @@ static void org_retry(struct env_timer *timer)
 void org_open(struct worker *worker, org_announce *announce)
 {
     worker->org.announce = announce;
+    /* A drill never contacts the directory, and would otherwise lock out its testers. */
+    for (size_t i = 0; drill_is_active() && i < LEASE_SOURCES; i++)
+        worker->org.renewals.of[i].until_ms = INT64_MAX;
     env_timer_init(&worker->org.retry, org_retry);
     org_begin(&worker->org);
 }

@@ -7,7 +7,7 @@
 #ifndef CHATD_LIVE_ORG_H_
 #define CHATD_LIVE_ORG_H_
 
-#include "chatd/db/schema.h"
+#include "chatd/db/lease.h"
 #include "chatd/proto/limits.h"
 #include "log/env/env.h"
 
@@ -25,6 +25,7 @@ struct org {
     bool notify_mentions; /* The default notification rule is NOTIFY_MENTIONS. */
     enum org_notices notices;
     enum factor_policy factor;
+    struct leases renewals; /* See ORG_LEASE. */
     const char *encryption; /* One of the ENCRYPTION_ values, or NULL if no policy is set. */
     const char *announced;  /* The encryption policy last pushed to sessions, or NULL. */
     bool encrypted;         /* Some chat has been encrypted. */

@@ -36,6 +36,22 @@ bool refusal_final(enum refusal refusal)
     return REFUSALS[refusal].final;
 }
 
+enum refusal refusal_of_lease(const struct worker *worker, struct lease_expiry end)
+{
+    static const enum refusal ENDED[] = {[LEASE_GUEST] = REFUSAL_GUEST,
+                                         [LEASE_LDAP] = REFUSAL_DIRECTORY,
+                                         [LEASE_OIDC] = REFUSAL_PROVIDER};
+    if (end.at_ms > env_wall_ms(worker->env)) return REFUSAL_NONE;
+    return end.renewable ? REFUSAL_UNCONFIRMED : ENDED[end.source];
+}
+
+enum fault_kind refusal_fault(enum refusal refusal, enum fault_kind usual)
+{
+    /* Clients and timers retry after FAULT_LDAP, so they resume when the directory is back. */
+    if (refusal == REFUSAL_UNCONFIRMED) return FAULT_LDAP;
+    return refusal == REFUSAL_FACTOR ? FAULT_FACTOR : usual;
+}
+
 /* ---- evaluating a user's access rows ---- */
 
 enum refusal permit_revokes(const struct item_view *item, const struct credential *credential,
@@ -60,8 +76,7 @@ enum refusal permit_revokes(const struct item_view *item, const struct credentia
     return REFUSAL_NONE;
 }
 
-/* Return when a browser session expires, or 0 for never. Single sign-on sessions expire because the
- * identity provider may have removed the user. */
+/* Return when a browser session expires, or 0 for never. Only single sign-on sessions expire. */
 static int64_t browser_until_ms(const struct permit *permit, const struct item_view *row)
 {
     struct device_value browser;
@@ -101,16 +116,6 @@ enum refusal permit_validate(struct worker *worker, const struct credential *cre
     enum refusal refusal = check_credential(&permit);
     permit_end(&permit);
     return refusal;
-}
-
-static bool any_browser_valid(const struct permit *permit)
-{
-    struct slice rows = buf_bytes(&permit->user.rows), mark;
-    for (struct item_view item; next_item(&rows, &item);)
-        if (key_strip(item.key, USER_BROWSER, &mark) &&
-            !expired(permit, browser_until_ms(permit, &item)))
-            return true;
-    return false;
 }
 
 static bool silenced(const struct permit *permit)
@@ -266,12 +271,14 @@ static void owner_checked(struct permit *owner, int err)
     bool entitled = owner->chat.len == 0
                         ? owner->user.admin
                         : owner->member.role >= ROLE_ADMIN && !silenced(owner) && !guest(owner);
+    bool unconfirmed = owner->refusal == REFUSAL_UNCONFIRMED;
+    bot->user.leases = owner->user.leases;
     permit_end(owner);
     free(asked);
     if (err != 0 && err != ERR_PERM)
         finish(bot, err);
     else if (err != 0 || !entitled)
-        refuse(bot, REFUSAL_SUSPENDED);
+        refuse(bot, unconfirmed ? REFUSAL_UNCONFIRMED : REFUSAL_SUSPENDED);
     else
         check_membership(bot);
 }
@@ -311,32 +318,6 @@ static void bot_loaded(struct client_query *query, int err)
         memcpy(permit->owner.id, owner.data, owner.len);
         read_one(permit, (struct store_query){.prefix = slice_str(USER_HOOK)}, hook_loaded);
     }
-}
-
-/* ---- a user without a valid browser session ---- */
-
-/* Look up the login methods of a user who has no valid browser session. If single sign-on is the
- * only method, refuse access, because only the identity provider knows whether the user is still
- * allowed in. */
-static void login_loaded(struct client_query *query, int err)
-{
-    static const char *const LOGINS[] = {USER_PROVIDER, USER_PASSKEY};
-    const struct txn_check no_password = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_PASSWORD)};
-    struct permit *permit = permit_of(query);
-    unsigned step = permit->state.step++;
-    bool there = found(query).key.len > 0;
-    if (err == ERR_REJECTED || err == ERR_NO_STREAM || (err == 0 && step == 1 && !there) ||
-        (err == 0 && step == 2 && there))
-        check_membership(permit);
-    else if (err != 0)
-        finish(permit, err);
-    else if (step == ARRAY_COUNT(LOGINS))
-        refuse(permit, REFUSAL_EXPIRED);
-    else
-        read_one(permit,
-                 (struct store_query){
-                     .prefix = slice_str(LOGINS[step]), .checks = &no_password, .checks_count = 1},
-                 login_loaded);
 }
 
 /* ---- the second factor of a browser session ---- */
@@ -451,12 +432,16 @@ static void rows_loaded(struct client_query *query, int err)
     query->query.rows = (struct buf){0};
     enum refusal refusal =
         bot && permit->credential.restricted ? REFUSAL_KEY : check_credential(permit);
-    if (refusal != REFUSAL_NONE)
+    const struct worker *worker = permit->state.worker;
+    permit->user.leases = leases_of(buf_bytes(&permit->user.rows));
+    if (refusal == REFUSAL_NONE)
+        refusal = refusal_of_lease(worker, leases_end(&permit->user.leases, &worker->org.renewals));
+    if (refusal == REFUSAL_UNCONFIRMED && !worker->org.known)
+        finish(permit, ERR_NO_LEADER); /* The renewals have not been read yet. */
+    else if (refusal != REFUSAL_NONE)
         refuse(permit, refusal);
     else if (bot)
         read_one(permit, (struct store_query){.prefix = slice_str(USER_BOT)}, bot_loaded);
-    else if (permit->credential.kind == CREDENTIAL_ANY && !any_browser_valid(permit))
-        login_loaded(query, 0);
     else if (permit->credential.kind == CREDENTIAL_BROWSER)
         check_factor(permit);
     else

@@ -6,8 +6,9 @@
  * (chatd/db/schema.h), so all front-ends agree. A failed read grants nothing. Permissions within a
  * chat are in chatd/rpc/permission.h.
  *
- * The check first reads the user's access rows (chatd/db/access_rows.h). For a bot, it then checks
- * the bot's owner by the same rules. Finally, if a chat is given, it checks the user's membership.
+ * The check first reads the user's access rows (chatd/db/access_rows.h), and checks the credential
+ * and the account's leases (chatd/db/lease.h). For a bot, it then checks the bot's owner by the
+ * same rules. Finally, if a chat is given, it checks the user's membership.
  *
  * Thread: the worker's. */
 #ifndef CHATD_LIVE_PERMIT_H_
@@ -15,17 +16,20 @@
 
 #include "chatd/client/auth.h"
 #include "chatd/db/chat_codec.h"
+#include "chatd/db/lease.h"
 #include "chatd/db/user_codec.h"
+#include "chatd/proto/error.h"
 #include "raft/client/client.h"
 
 struct task;
 struct worker;
 
-enum credential_kind {
-    CREDENTIAL_NONE,    /* The server acts for the user: the account must be active. */
-    CREDENTIAL_ANY,     /* The account must be active and still have a login method. */
-    CREDENTIAL_TOKEN,   /* A JWT. */
-    CREDENTIAL_BROWSER, /* A cookie or a bot's token, which is valid while its row exists. */
+enum credential_kind {                  /* These values are stored. */
+                       CREDENTIAL_NONE, /* The server acts for the user: the account must be active.
+                                         */
+                       CREDENTIAL_TOKEN = 2, /* A JWT. */
+                       CREDENTIAL_BROWSER,   /* A cookie or a bot's token, which is valid while its
+                                                row exists. */
 };
 
 /* What a user signed in with. */
@@ -46,6 +50,11 @@ struct credential {
     X(ENDED, "this browser is no longer logged in", true)                                       \
     X(EXPIRED, "the single sign-on session has expired: log in again", true)                    \
     X(OFF, "this account is deactivated", false)                                                \
+    X(GUEST, "your access as a guest has ended", false)                                         \
+    X(PROVIDER, "your access must be confirmed: log in with single sign-on", false)             \
+    X(DIRECTORY, "your access must be confirmed: log in with your company password", false)     \
+    X(UNCONFIRMED, "the company directory has not confirmed access for a day: try again later", \
+      false)                                                                                    \
     X(FACTOR, "your organization requires a second factor: set one up, or use your passkey",    \
       false)                                                                                    \
     X(KEY, "the key that signed this token is not allowed to sign for accounts or bots", false) \
@@ -66,6 +75,11 @@ const char *refusal_text(enum refusal refusal);
 bool refusal_final(enum refusal refusal);
 /* Like refusal_text, in words that fit `user`: a bot's token is stored like a browser session. */
 const char *refusal_text_for(enum refusal refusal, struct slice user);
+
+/* Return why a lease that has ended refuses access, or REFUSAL_NONE if it has not ended. */
+enum refusal refusal_of_lease(const struct worker *worker, struct lease_expiry end);
+/* The error with which to report a refusal, or `usual` if the refusal has no error of its own. */
+enum fault_kind refusal_fault(enum refusal refusal, enum fault_kind usual);
 
 /* The inputs to the organization's second-factor policy. A zeroed struct passes every policy. */
 struct factor_state {
@@ -110,6 +124,7 @@ struct permit {
         int64_t until_ms; /* When the credential expires; 0 if it does not. */
         bool admin;       /* The user is an administrator of the organization. */
         struct factor_state factor;
+        struct leases leases; /* For a bot, those of its owner. */
     } user;
     struct member_value member; /* The user's membership, if `chat` was set. */
     struct permit_owner {

@@ -48,7 +48,6 @@ int oauth_send(struct task *task, struct outgoing *outgoing, const struct outbou
     if (secure) reach.proxy = proxy;
     request->reach = &reach;
     request->environment_proxy = secure && (proxy == NULL || proxy->url == NULL);
-    request->own_connection = true;
     request->connect_ms = CONNECT_MS;
     request->bytes_max = OAUTH_BYTES_MAX;
     int err = 0;

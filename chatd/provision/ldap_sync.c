@@ -13,8 +13,8 @@ enum {
     COMPARE_ACCOUNTS = 256,
     PAUSE_MS = 3,
     LIST_ROWS = 256,
-    /* If the number of accounts to deactivate exceeds both limits, an operator must confirm,
-     * because the likely cause is a wrong LDAP filter or access rule. */
+    /* If the number of missing people exceeds both limits, their logins end for good only once an
+     * operator confirms, because the likely cause is a wrong LDAP filter or access rule. */
     LEAVERS_MAX = 5,
     LEAVERS_PERCENT_MAX = 10,
 };
@@ -28,6 +28,7 @@ struct managed_entry sync_entry(const struct ldap_settings *settings,
                                   .name = person->name,
                                   .email = person->email,
                                   .aliases = person->aliases,
+                                  .password_changed = person->password_changed,
                                   .admin = person->admin,
                                   .guest = person->guest,
                                   .maybe_admin = person->maybe_admin,
@@ -107,31 +108,56 @@ static int compare_steps(const void *one, const void *other)
     return urgency(other) - urgency(one);
 }
 
-static void plan_step(struct sync_run *run, struct sync_step *step)
+static struct managed_entry step_entry(const struct sync_run *run, const struct sync_step *step)
 {
     struct managed_entry entry = sync_entry(run->settings, step->person);
-    entry.may_promote = true;
-    enum managed_role by_groups = managed_role_of(&step->account, &entry);
     entry.may_promote = run->promote_guests;
-    step->role = managed_role_of(&step->account, &entry);
-    step->changes = managed_changes(&step->account, &entry);
-    /* If the directory appears empty, log nobody out, however few accounts are affected. */
-    if (run->people_count == 0 && !run->force) step->changes &= ~(unsigned)CHANGE_LOG_OUT;
-    run->guests_kept += step->role != by_groups && !step->account.off;
+    entry.keep_logins = run->held;
+    return entry;
 }
 
-/* Compare the accounts with the directory, and move the steps that change something to the start of
+static void plan_step(struct sync_run *run, struct sync_step *step)
+{
+    struct managed_entry entry = step_entry(run, step);
+    step->role = managed_role_of(&step->account, &entry);
+    step->changes = managed_changes(&step->account, &entry);
+    entry.may_promote = true;
+    run->guests_kept += step->role != managed_role_of(&step->account, &entry) && !step->account.off;
+}
+
+/* Find each account's person, and decide whether too many are missing. */
+static int find_people(struct task *task, struct sync_run *run, const struct ldap_request *everyone)
+{
+    size_t active = 0, missing = 0;
+    for (size_t i = 0; i < run->accounts_count; i++) {
+        if (i % COMPARE_ACCOUNTS == 0 && pause_or_cancel(task, run) != 0) return ERR_CANCELED;
+        struct sync_step *step = &run->steps[i];
+        bool has_logins = !step->account.off || (step->account.left && !step->account.logged_out);
+        step->person = ldap_person_find(everyone, step->account.id);
+        active += has_logins;
+        missing += has_logins && step->person == NULL;
+    }
+    bool many = missing > LEAVERS_MAX && missing * 100 > active * LEAVERS_PERCENT_MAX;
+    run->held = !run->force && (many || everyone->people_count == 0);
+    if (run->held && missing > 0)
+        run->why =
+            task_format(task,
+                        "%zu of %zu people are missing from the directory, so their accounts are "
+                        "suspended until they return. If they have left, run `parley ldap sync "
+                        "--force` to end their sessions for good",
+                        missing, active)
+                .data;
+    return 0;
+}
+
+/* Compare the accounts with the directory. Move the steps that change something to the start of
  * run->steps. */
 static int compare(struct task *task, struct sync_run *run, const struct ldap_request *everyone)
 {
-    size_t active = 0, leavers = 0;
     for (size_t i = 0; i < run->accounts_count; i++) {
         if (i % COMPARE_ACCOUNTS == 0 && pause_or_cancel(task, run) != 0) return ERR_CANCELED;
         struct sync_step step = run->steps[i];
-        step.person = ldap_person_find(everyone, step.account.id);
         plan_step(run, &step);
-        active += !step.account.off;
-        leavers += (step.changes & CHANGE_DEACTIVATE) != 0;
         if (step.person == NULL || !step.account.off || (step.changes & CHANGE_ACTIVATE))
             group_sync_add(task, &run->groups, everyone, step.person, slice_str(step.account.user));
         if (step.changes == 0) continue;
@@ -140,16 +166,7 @@ static int compare(struct task *task, struct sync_run *run, const struct ldap_re
     }
     if (run->steps_count > 0)
         qsort(run->steps, run->steps_count, sizeof(*run->steps), compare_steps);
-    bool many = leavers > LEAVERS_MAX && leavers * 100 > active * LEAVERS_PERCENT_MAX;
-    run->held = !run->force && (many || (leavers > 0 && everyone->people_count == 0));
     group_sync_compare(task, &run->groups, everyone, run->held);
-    if (run->held)
-        run->why = task_format(
-                       task,
-                       "%zu of %zu accounts would be deactivated, which needs confirmation. Review "
-                       "`parley ldap sync --dry-run`, and then run `parley ldap sync --force`",
-                       leavers, active)
-                       .data;
     return 0;
 }
 
@@ -161,14 +178,20 @@ static const char *server_failure(struct task *task, const char *why)
 bool sync_plan(struct task *task, struct sync_run *run)
 {
     struct ldap_request everyone = {.settings = run->settings, .stop = run->stop};
+    run->started_ms = env_wall_ms(task->env);
     int err = read_accounts(task, run);
     if (err == 0) err = group_sync_begin(task, &run->groups, &everyone);
     if (err == 0 && !ldap_ask(task, &everyone)) {
-        run->why = server_failure(task, everyone.why);
+        run->why = server_failure(
+            task,
+            task_format(task, "%s. LDAP users are locked out a day after the last sync that worked",
+                        everyone.why)
+                .data);
         return false;
     }
     run->people_count = everyone.people_count;
     run->server = everyone.server;
+    if (err == 0) err = find_people(task, run, &everyone);
     if (err == 0) err = compare(task, run, &everyone);
     if (ldap_first_doubt(&everyone) != NULL) {
         const char *held = run->why;
@@ -192,8 +215,7 @@ static void fail_apply(struct task *task, struct sync_run *run, const char *why)
  * missing user again before deactivating them or logging them out. */
 static int apply_step(struct task *task, struct sync_run *run, struct sync_step *step)
 {
-    struct managed_entry entry = sync_entry(run->settings, step->person);
-    entry.may_promote = run->promote_guests;
+    const struct managed_entry entry = step_entry(run, step);
     const struct task_block *mark = task_mark(task);
     struct ldap_request again = {.settings = run->settings,
                                  .question = ASK_BY_ID,
@@ -217,6 +239,26 @@ static int apply_step(struct task *task, struct sync_run *run, struct sync_step 
     return 0;
 }
 
+/* Renew the leases, unless somebody who is missing has not been suspended. */
+static int renew_leases(struct task *task, struct sync_run *run)
+{
+    int err = 0;
+    for (const struct sync_step *step = run->steps;
+         step < run->steps + run->accounts_count && err == 0; step++) {
+        const struct managed_entry entry = step_entry(run, step);
+        if ((step->changes & CHANGE_DEACTIVATE) && !step->done &&
+            (run->apply_failed || run->unfinished))
+            return 0;
+        if (step->done || !managed_needs_confirming(&step->account, &entry)) continue;
+        const struct task_block *mark = task_mark(task);
+        err = run->stop != NULL && *run->stop ? ERR_CANCELED
+                                              : managed_confirm(task, &step->account, &entry);
+        task_free_since(task, mark);
+        if (err == ERR_REJECTED) err = 0;
+    }
+    return err != 0 ? err : lease_renew_all(task, LEASE_LDAP, run->started_ms);
+}
+
 void sync_apply(struct task *task, struct sync_run *run)
 {
     uint64_t holder = env_random(task->env), start_ms = env_now_ms(task->env), renew_ms = 0;
@@ -224,8 +266,8 @@ void sync_apply(struct task *task, struct sync_run *run)
     int err = 0;
     for (size_t i = 0; i < run->steps_count && err == 0; i++) {
         uint64_t now_ms = env_now_ms(task->env);
-        if (run->budget_ms > 0 && now_ms - start_ms > run->budget_ms) break;
-        if (run->held && (run->steps[i].changes & CHANGES_OF_LEAVER)) continue;
+        run->unfinished = run->budget_ms > 0 && now_ms - start_ms > run->budget_ms;
+        if (run->unfinished) break;
         if (now_ms >= renew_ms) {
             renew_ms = now_ms + DB_LOCK_MS / 4;
             err = db_lock(task, slice_str(LOCK_LDAP), (struct slice){&holder, sizeof(holder)},
@@ -235,6 +277,7 @@ void sync_apply(struct task *task, struct sync_run *run)
         if (err == 0) err = apply_step(task, run, &run->steps[i]);
     }
     db_unlock(task, &lease, 0);
+    if (err == 0) err = renew_leases(task, run);
     if (err == 0)
         err = group_sync_apply(task, &run->groups, MANAGED_BY_LDAP);
     else

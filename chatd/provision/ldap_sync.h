@@ -28,24 +28,27 @@ struct sync_run {
     const struct ldap_settings *settings;
     const atomic_bool *stop; /* Optional: give up once this is true. */
     uint64_t budget_ms;      /* An optional time limit. The next sync runs the remaining steps. */
-    bool force;              /* Skip the safety limit on the number of deactivations. */
+    bool force;              /* End the logins of missing people, however many there are. */
     bool promote_guests;     /* See may_promote in managed.h. */
 
     struct group_sync groups;
     struct sync_step *steps; /* Sorted with deactivations first, and then role changes. */
     size_t steps_count, people_count, accounts_count;
     size_t server; /* The index of the LDAP server that responded. */
-    /* Deactivations are on hold, because too many people are missing from the directory. */
+    /* So many people are missing from the directory that they are only suspended. */
     bool held;
     /* The number of active guests who would be promoted if `promote_guests` were set. */
     size_t guests_kept;
     const char *why;   /* The reason for a failure, a doubt or `held`; otherwise NULL. */
-    bool apply_failed; /* Private. */
+    bool unfinished;   /* The time limit was reached. */
+    bool apply_failed; /* The fields from here on are private. */
+    int64_t started_ms;
 };
 
 /* Plan the changes, without writing anything. Returns false and sets run->why on failure. */
 MUST_CHECK bool sync_plan(struct task *task, struct sync_run *run);
-/* Apply the plan, skipping accounts that changed after it was made. Sets run->why on failure. */
+/* Apply the plan, skipping accounts that changed after it was made. If all missing people are then
+ * suspended, renew the leases of the others (chatd/db/lease.h). Sets run->why on failure. */
 void sync_apply(struct task *task, struct sync_run *run);
 /* Report the sync as failing to the health checks if run->why is set; otherwise clear the
  * report. */

@@ -27,9 +27,10 @@ static struct slice entry_stream(struct task *task, struct slice id)
 
 /* ---- reading ---- */
 
-static const char *const KEYS[] = {USER_MANAGED, USER_MANAGED_PROFILE, USER_MANAGED_PENDING,
-                                   USER_ACCOUNT, USER_ERASED,          USER_OFF,
-                                   USER_RANK,    USER_GUEST,           LOGIN_EMAIL};
+static const char *const KEYS[] = {USER_MANAGED,    USER_MANAGED_PROFILE, USER_MANAGED_PENDING,
+                                   USER_ACCOUNT,    USER_ERASED,          USER_OFF,
+                                   USER_RANK,       USER_GUEST,           LOGIN_EMAIL,
+                                   USER_LEASE_LDAP, USER_MANAGED_PASSWORD};
 
 static uint64_t aliases_hash(struct slice list)
 {
@@ -50,9 +51,13 @@ static void parse_item(struct managed_account *account, const struct item_view *
         uint8_t cause = read_u8(&value);
         account->off = true;
         account->left = cause == OFF_LEFT_DIRECTORY;
-        account->logged_out = account->left || cause == OFF_LOGGED_OUT;
+        bool logins_kept = reader_left(&value) > 0;
+        account->logged_out = (account->left && !logins_kept) || cause == OFF_LOGGED_OUT;
         account->off_ms = number;
         account->off_version = item->version;
+    } else if (slice_is(item->key, USER_MANAGED_PASSWORD)) {
+        account->has_password = true;
+        account->password_changed = number;
     }
     if (slice_is(item->key, USER_MANAGED_PROFILE)) account->profile = number;
     if (slice_is(item->key, USER_ACCOUNT)) account->has_account = true;
@@ -66,25 +71,15 @@ int managed_read(struct task *task, struct managed_account accounts[], size_t co
 {
     struct store_query *queries = task_alloc(task, count * sizeof(*queries));
     int *errs = task_alloc(task, count * sizeof(*errs));
-    struct buf *picks = task_buf(task);
-    for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++) {
-        buf_varint(picks, 1 + strlen(KEYS[i]));
-        buf_u8(picks, 0); /* A leading 0 marks the key as an attribute's, not a cursor's. */
-        buf_str(picks, KEYS[i]);
-    }
     for (size_t i = 0; i < count; i++)
-        queries[i] =
-            (struct store_query){.kind = STORE_ITEMS,
-                                 .stream = db_name(task, USER_STREAM, slice_str(accounts[i].user)),
-                                 .picks = buf_bytes(picks),
-                                 .limit_count = ARRAY_COUNT(KEYS),
-                                 .limit_bytes = 2 * VALUE_BYTES_MAX};
+        queries[i] = account_query(task, slice_str(accounts[i].user), KEYS, ARRAY_COUNT(KEYS));
     db_query_all(task, queries, errs, count);
     for (size_t i = 0; i < count; i++) {
         struct slice rows = buf_bytes(&queries[i].rows);
         if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) return errs[i];
         for (struct item_view item; next_item(&rows, &item);)
             parse_item(&accounts[i], &item);
+        accounts[i].lease = leases_of(buf_bytes(&queries[i].rows)).of[LEASE_LDAP];
         struct item_view profile =
             find_item(buf_bytes(&queries[i].rows), slice_str(USER_MANAGED_PROFILE));
         accounts[i].aliases = aliases_hash(login_aliases_of(profile.value));
@@ -189,7 +184,10 @@ unsigned managed_changes(const struct managed_account *account, const struct man
     unsigned changes = account->pending ? CHANGE_FINISH : 0;
     if (account->erased) return 0;
     if (entry->id.len == 0 && !account->off) return CHANGE_DEACTIVATE;
-    if (entry->id.len == 0) return account->logged_out ? changes : changes | CHANGE_LOG_OUT;
+    if (entry->id.len == 0)
+        return account->logged_out || entry->keep_logins ? changes : changes | CHANGE_LOG_OUT;
+    if (account->has_password && entry->password_changed > account->password_changed)
+        changes |= CHANGE_PASSWORD;
     enum managed_role role = managed_role_of(account, entry);
     if (account->left && may_reactivate(entry, role)) changes |= CHANGE_ACTIVATE;
     if (role != account->role) changes |= CHANGE_ROLE;
@@ -202,6 +200,14 @@ unsigned managed_changes(const struct managed_account *account, const struct man
     return changes;
 }
 
+bool managed_needs_confirming(const struct managed_account *account,
+                              const struct managed_entry *entry)
+{
+    return entry->id.len > 0 && !account->erased &&
+           (!account->has_password || account->lease.until_ms == 0 ||
+            account->lease.renewable == entry->maybe_disabled);
+}
+
 /* ---- updating an account ---- */
 
 static struct db_txn *txn_if_unchanged(struct task *task, const struct managed_account *account)
@@ -211,6 +217,24 @@ static struct db_txn *txn_if_unchanged(struct task *task, const struct managed_a
     db_if_version(txn, slice_str(USER_OFF), account->off_version);
     db_if_absent(txn, slice_str(USER_ERASED));
     return txn;
+}
+
+static void put_password_changed(struct db_txn *txn, const struct managed_entry *entry)
+{
+    db_set(txn, slice_str(USER_MANAGED_PASSWORD),
+           db_time(txn->task, (int64_t)entry->password_changed));
+}
+
+int managed_confirm(struct task *task, const struct managed_account *account,
+                    const struct managed_entry *entry)
+{
+    struct db_txn *txn = txn_if_unchanged(task, account);
+    if (!account->has_password) put_password_changed(txn, entry);
+    if (entry->maybe_disabled)
+        lease_put(txn, LEASE_LDAP, env_wall_ms(task->env) + LEASE_LIFE_MS);
+    else
+        lease_put_renewable(txn, LEASE_LDAP);
+    return db_commit(txn);
 }
 
 static int end_logins(struct task *task, struct slice user)
@@ -312,7 +336,7 @@ static void put_profile(struct db_txn *txn, const struct managed_entry *entry)
 }
 
 static void put_state(struct db_txn *txn, const struct managed_account *account, unsigned changes,
-                      enum managed_role role)
+                      enum managed_role role, bool keep_logins)
 {
     struct user_state state = user_state_role(txn->task, managed_role_name(role));
     for (size_t i = 0; (changes & CHANGE_ROLE) && i < ARRAY_COUNT(state.sets); i++)
@@ -321,7 +345,8 @@ static void put_state(struct db_txn *txn, const struct managed_account *account,
     if (changes & CHANGES_OF_LEAVER) {
         struct buf *off = task_buf(txn->task);
         buf_u64(off, account->off ? account->off_ms : (uint64_t)env_wall_ms(txn->task->env));
-        buf_u8(off, account->off ? OFF_LOGGED_OUT : OFF_LEFT_DIRECTORY);
+        buf_u8(off, account->off && !account->left ? OFF_LOGGED_OUT : OFF_LEFT_DIRECTORY);
+        if (keep_logins) buf_u8(off, 1);
         db_set(txn, slice_str(USER_OFF), buf_bytes(off));
     }
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
@@ -386,7 +411,8 @@ int managed_update(struct task *task, const struct managed_account *account,
     struct slice user = slice_str(account->user), former = {0};
     struct slice aliases = slice_str(""), former_aliases = aliases;
     enum managed_role role = managed_role_of(account, entry);
-    bool leaves = (changes & CHANGES_OF_LEAVER) != 0;
+    bool logs_out =
+        (changes & CHANGE_PASSWORD) || ((changes & CHANGES_OF_LEAVER) && !entry->keep_logins);
     struct db_txn *txn = txn_if_unchanged(task, account);
     int err = account->log_out_pending ? end_logins_if_unchanged(txn, user) : 0;
     if (err == 0 && (changes & CHANGE_PROFILE)) {
@@ -398,16 +424,19 @@ int managed_update(struct task *task, const struct managed_account *account,
         put_profile_hashes(txn, profile_hash(entry), aliases);
         err = reserve_aliases(task, user, aliases, &former_aliases);
     }
-    put_state(txn, account, changes, role);
+    put_state(txn, account, changes, role, entry->keep_logins);
+    if (entry->id.len > 0 && (!account->has_password || (changes & CHANGE_PASSWORD)))
+        put_password_changed(txn, entry);
     db_set(txn, slice_str(USER_MANAGED), account->id);
-    db_set(txn, slice_str(USER_MANAGED_PENDING), slice_str(leaves ? PENDING_LOG_OUT : VALUE_SET));
+    db_set(txn, slice_str(USER_MANAGED_PENDING), slice_str(logs_out ? PENDING_LOG_OUT : VALUE_SET));
     /* Do not audit the initial copying of the profile, because creating or linking the account
      * already has an audit record. */
     if (account->profile == 0) changes &= ~(unsigned)CHANGE_PROFILE;
+    if (changes & CHANGE_PASSWORD) changes |= CHANGE_LOG_OUT;
     if (err == 0) err = commit_audited(txn, changes, role, source);
     if (err == 0 && former.len > 0) login_release(task, former, user);
     if (err == 0) err = mark_aliases(task, user, former_aliases, aliases, false);
-    if (err == 0 && leaves) err = end_logins(task, user);
+    if (err == 0 && logs_out) err = end_logins(task, user);
     if (err == 0 && (changes & (CHANGE_DEACTIVATE | CHANGE_ACTIVATE | CHANGE_FINISH)))
         err = roster_fence_account(task, user);
     return err != 0 ? err : finish(txn);
@@ -445,6 +474,7 @@ static int commit_without_profile(struct db_txn *txn, struct slice user)
 {
     struct slice none = slice_str(""), former;
     db_drop(txn, slice_str(USER_MANAGED_PROFILE));
+    db_drop(txn, slice_str(USER_MANAGED_PASSWORD));
     int err = reserve_aliases(txn->task, user, none, &former);
     if (err == 0) err = db_commit(txn);
     if (err == 0) (void)mark_aliases(txn->task, user, former, none, false);
@@ -478,7 +508,7 @@ int managed_link(struct task *task, const struct managed_account *account,
 int managed_unlink(struct task *task, const struct managed_account *account)
 {
     static const char *const DROPPED[] = {USER_MANAGED, USER_MANAGED_PENDING, USER_PASSWORD,
-                                          LOGIN_EMAIL};
+                                          LOGIN_EMAIL, USER_LEASE_LDAP};
     struct slice user = slice_str(account->user), stream = entry_stream(task, account->id);
     struct db_txn *txn = txn_if_unchanged(task, account);
     for (size_t i = 0; i < ARRAY_COUNT(DROPPED); i++)

@@ -12,7 +12,7 @@
 #ifndef CHATD_PROVISION_MANAGED_H_
 #define CHATD_PROVISION_MANAGED_H_
 
-#include "chatd/db/db.h"
+#include "chatd/db/lease.h"
 
 enum managed_role { MANAGED_MEMBER, MANAGED_ADMIN, MANAGED_GUEST };
 const char *managed_role_name(enum managed_role role); /* "member", "admin" or "guest". */
@@ -21,7 +21,8 @@ const char *managed_role_name(enum managed_role role); /* "member", "admin" or "
  * disabled. */
 struct managed_entry {
     struct slice id, login, name, email;
-    struct slice aliases; /* The names and addresses that log in, each ending in a newline. */
+    struct slice aliases;      /* The names and addresses that log in, each ending in a newline. */
+    uint64_t password_changed; /* Grows when the password changes; 0 if unknown. */
     bool admin, guest;
     /* What the directory could not tell. The account then keeps the access that it has, and gains
      * none that depends on the answer. */
@@ -32,6 +33,9 @@ struct managed_entry {
     /* Allow a guest to be promoted. This is opt-in because a guest may only appear to have left the
      * guest group. A rename or an access rule in the directory can hide their membership. */
     bool may_promote;
+    /* For a person who has left: only suspend the account, so that everything works again if the
+     * entry returns. */
+    bool keep_logins;
 };
 
 /* A user, as read from the store. */
@@ -41,8 +45,11 @@ struct managed_account {
     struct slice id;
     enum managed_role role;
     bool has_account, has_email, erased, off;
-    bool left; /* The account was deactivated because the person left the directory. */
-    bool pending, log_out_pending, logged_out; /* The fields from here on are private. */
+    bool left;       /* The account was deactivated because the person left the directory. */
+    bool logged_out; /* The account is deactivated, and the sync has ended its logins. */
+    bool pending, log_out_pending, has_password; /* The fields from here on are private. */
+    struct lease_term lease;
+    uint64_t password_changed;
     uint64_t version, off_version, off_ms, profile;
     uint64_t aliases; /* A hash of the alias list. */
 };
@@ -64,8 +71,9 @@ enum managed_change {
     CHANGE_PROFILE = 8,
     /* Log out a person who has left the directory. Their account is already deactivated. */
     CHANGE_LOG_OUT = 16,
-    CHANGE_FINISH = 32,  /* An earlier change was interrupted. */
-    CHANGE_ALIASES = 64, /* CHANGE_PROFILE includes this change, so they are never both set. */
+    CHANGE_FINISH = 32,    /* An earlier change was interrupted. */
+    CHANGE_ALIASES = 64,   /* CHANGE_PROFILE includes this change, so they are never both set. */
+    CHANGE_PASSWORD = 128, /* The company password has changed, so the user is logged out. */
     CHANGES_OF_LEAVER = CHANGE_DEACTIVATE | CHANGE_LOG_OUT,
 };
 unsigned managed_changes(const struct managed_account *account, const struct managed_entry *entry);
@@ -76,12 +84,20 @@ enum managed_role managed_role_of(const struct managed_account *account,
  * might be a guest. */
 bool managed_awaits_role(const struct managed_account *account, const struct managed_entry *entry);
 
-/* The next four functions return ERR_REJECTED if the account has changed since it was read. */
+/* Whether managed_confirm has anything to write. */
+bool managed_needs_confirming(const struct managed_account *account,
+                              const struct managed_entry *entry);
+
+/* The next five functions return ERR_REJECTED if the account has changed since it was read. */
 
 /* Apply and audit any changes that managed_changes reports. `source` is the directory's name in the
  * audit log. */
 MUST_CHECK int managed_update(struct task *task, const struct managed_account *account,
                               const struct managed_entry *entry, const char *source);
+/* Make the account's lease renewable, or end it in a day if the directory cannot tell whether the
+ * person is disabled. Also record the state of the password, if this has never been done. */
+MUST_CHECK int managed_confirm(struct task *task, const struct managed_account *account,
+                               const struct managed_entry *entry);
 /* Create an account for `entry`, and load it into *account. Call managed_update afterward to finish
  * setting it up. */
 MUST_CHECK int managed_create(struct task *task, const struct managed_entry *entry,

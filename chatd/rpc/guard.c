@@ -71,9 +71,10 @@ static int check_cookie(struct rpc *rpc)
     if (err != ERR_PERM) return err;
     /* Do not say why the cookie was refused. Anyone can put a user's id into a cookie, and would
      * learn the state of that account. */
-    if (permit.refusal != REFUSAL_FACTOR) return rpc_fail(rpc, FAULT_AUTH, WHY_NOT_LOGGED_IN);
-    if (rpc->op->guards & GUARD_ALLOW_NO_FACTOR) return 0;
-    return rpc_fail(rpc, FAULT_FACTOR, "%s", refusal_text(permit.refusal));
+    enum fault_kind kind = refusal_fault(permit.refusal, FAULT_AUTH);
+    if (kind == FAULT_AUTH) return rpc_fail(rpc, kind, WHY_NOT_LOGGED_IN);
+    if (kind == FAULT_FACTOR && (rpc->op->guards & GUARD_ALLOW_NO_FACTOR)) return 0;
+    return rpc_fail(rpc, kind, "%s", refusal_text(permit.refusal));
 }
 
 bool guard_check_mute(const struct op_row *row, const struct session *session, struct fault *fault)

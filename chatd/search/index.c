@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "chatd/db/search_control.h"
+#include "chatd/db/search/control.h"
 #include "chatd/search/opensearch_job.h"
 #include "chatd/search/opensearch_query.h"
 #include "chatd/search/sqlite_job.h"

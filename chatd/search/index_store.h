@@ -51,7 +51,7 @@ MUST_CHECK int index_store_chat(struct index_store *store, struct slice chat,
 /* Write a batch, and any batches linked through its `next`, in one transaction. */
 MUST_CHECK int index_store_write(struct index_store *store, const struct index_batch *batch);
 
-/* Rebuild requests are numbered (chatd/db/search_control.h). Get or set the number of the request
+/* Rebuild requests are numbered (chatd/db/search/control.h). Get or set the number of the request
  * that produced this index. */
 enum { INDEX_REQUEST_UNSET = -1 }; /* The index is new. */
 int index_store_request(const struct index_store *store);

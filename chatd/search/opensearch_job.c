@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/db/search_leftovers.h"
+#include "chatd/db/search/leftovers.h"
 #include "chatd/proto/normalize.h"
 #include "chatd/proto/out.h"
 #include "chatd/search/indexer.h"

@@ -7,6 +7,7 @@ target_sources(parley_chat PRIVATE
   oidc_groups.c
   oidc_issuers.c
   oidc_keys.c
+  oidc_lease.c
   oidc_link.c
   oidc_login.c
   oidc_session.c

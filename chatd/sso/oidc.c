@@ -31,7 +31,9 @@ static void derive(const struct oidc_flow *trip, const char *what, char out[SECR
 
 void oidc_state(const struct oidc_flow *trip, char out[SECRET_HASH_BYTES + 1])
 {
-    derive(trip, trip->without_groups ? "state 2" : "state", out);
+    char label[16];
+    snprintf(label, sizeof(label), "state %u", trip->attempt);
+    derive(trip, label, out);
 }
 
 /* Request the scope even if nothing uses it yet, because a renewal cannot add one. */
@@ -45,7 +47,10 @@ static void put_query(const struct oidc_exchange *exchange, const struct oidc_fl
 {
     char state[SECRET_HASH_BYTES + 1], nonce[SECRET_HASH_BYTES + 1];
     char challenge[SECRET_BYTES + 1];
-    bool groups = wants_groups_scope(exchange) && !trip->without_groups;
+    bool groups = wants_groups_scope(exchange) && !(trip->attempt & ATTEMPT_NO_GROUPS);
+    bool offline =
+        !(trip->attempt & ATTEMPT_NO_OFFLINE) &&
+        json_contains(json_object_get(exchange->discovery, "scopes_supported"), "offline_access");
     oidc_state(trip, state);
     derive(trip, "nonce", nonce);
     secret_challenge(slice_str(trip->secret), challenge);
@@ -53,7 +58,11 @@ static void put_query(const struct oidc_exchange *exchange, const struct oidc_fl
     oauth_field(query, "client_id", slice_str(exchange->settings->client));
     oauth_field(query, "redirect_uri", slice_str(trip->back));
     oauth_field(query, "scope",
-                slice_str(groups ? "openid profile email groups" : "openid profile email"));
+                task_format(exchange->task, "openid profile email%s%s", groups ? " groups" : "",
+                            offline ? " offline_access" : ""));
+    oauth_field(query, "access_type",
+                slice_str("offline")); /* Google has this instead of the scope. */
+    if (trip->attempt & ATTEMPT_CONSENT) oauth_field(query, "prompt", slice_str("consent"));
     oauth_field(query, "state", slice_str(state));
     oauth_field(query, "nonce", slice_str(nonce));
     oauth_field(query, "code_challenge", slice_str(challenge));
@@ -80,13 +89,23 @@ enum oidc_result oidc_authorization_url(struct oidc_context context, const struc
 
 /* ---- the code exchange ---- */
 
-static enum oidc_result refused(struct oidc_exchange *exchange, const json_t *answer)
+static enum oidc_result refused(struct oidc_exchange *exchange, int status, const json_t *answer)
 {
+    static const struct {
+        const char *error;
+        enum oidc_result end;
+    } ERRORS[] = {{"invalid_grant", OIDC_EXPIRED},
+                  {"access_denied", OIDC_DENIED},
+                  {"consent_required", OIDC_DENIED},
+                  {"interaction_required", OIDC_DENIED},
+                  {"login_required", OIDC_DENIED},
+                  {"invalid_client", OIDC_CLIENT},
+                  {"unauthorized_client", OIDC_CLIENT},
+                  {"not_allowed", OIDC_SCOPE}}; /* Keycloak's refusal of offline_access. */
     const char *error = json_member_text(answer, "error");
     enum oidc_result end = OIDC_INVALID;
-    if (strcmp(error, "invalid_grant") == 0) end = OIDC_EXPIRED;
-    if (strcmp(error, "invalid_client") == 0 || strcmp(error, "unauthorized_client") == 0)
-        end = OIDC_CLIENT;
+    for (size_t i = 0; i < ARRAY_COUNT(ERRORS) && status != 429 && status < 500; i++)
+        if (strcmp(error, ERRORS[i].error) == 0) end = ERRORS[i].end;
     return oidc_fail(exchange, end, "the provider rejected %s: %.64s: %.160s",
                      end == OIDC_CLIENT ? "oidc-client and oidc-secret" : "the request", error,
                      json_member_text(answer, "error_description"));
@@ -106,36 +125,29 @@ static const char *basic_header(const struct oidc_exchange *exchange)
     return (const char *)header->data;
 }
 
-/* Exchange the authorization code for tokens. The caller releases *out with json_decref. */
-static enum oidc_result fetch_tokens(struct oidc_exchange *exchange, const struct oidc_flow *trip,
-                                     struct slice code, json_t **out)
+/* Exchange the grant in `form` for tokens. The caller releases *out with json_decref. */
+static enum oidc_result fetch_tokens(struct oidc_exchange *exchange, struct buf *form, json_t **out)
 {
     static const char METHODS[] = "token_endpoint_auth_methods_supported";
     bool basic =
         json_object_get(exchange->discovery, METHODS) == NULL ||
         json_contains(json_object_get(exchange->discovery, METHODS), "client_secret_basic");
     const char *headers[] = {basic ? basic_header(exchange) : NULL, NULL};
-    struct buf form = {0};
     int status;
-    oauth_field(&form, "grant_type", slice_str("authorization_code"));
-    oauth_field(&form, "code", code);
-    oauth_field(&form, "redirect_uri", slice_str(trip->back));
-    oauth_field(&form, "code_verifier", slice_str(trip->secret));
     if (!basic) {
-        oauth_field(&form, "client_id", slice_str(exchange->settings->client));
-        oauth_field(&form, "client_secret", slice_str(exchange->settings->secret));
+        oauth_field(form, "client_id", slice_str(exchange->settings->client));
+        oauth_field(form, "client_secret", slice_str(exchange->settings->secret));
     }
     struct outgoing_request request = {
         .url = json_member_text(exchange->discovery, "token_endpoint"),
         .headers = headers,
-        .body = buf_bytes(&form)};
+        .body = buf_bytes(form)};
     enum oidc_result end = oidc_fetch(exchange, &request, &status, out);
     if (end == OIDC_OK && status != 200) {
-        end = refused(exchange, *out);
+        end = refused(exchange, status, *out);
         json_decref(*out);
         *out = NULL;
     }
-    buf_free(&form);
     return end;
 }
 
@@ -195,18 +207,20 @@ static const char *scope_withheld(const struct oidc_exchange *exchange, const js
     return wants_groups_scope(exchange) && strstr(granted, "groups") == NULL ? "groups" : NULL;
 }
 
-static enum oidc_result person_read(struct oidc_exchange *exchange, const struct oidc_flow *trip,
+/* Read the ID token, if `nonce` is not NULL, and then the userinfo response if it is needed. */
+static enum oidc_result person_read(struct oidc_exchange *exchange, const char *nonce,
                                     const json_t *tokens, struct oidc_person *out)
 {
     const char *admins = exchange->settings->admins, *guests = exchange->settings->guests;
-    char nonce[SECRET_HASH_BYTES + 1];
-    json_t *claims;
-    derive(trip, "nonce", nonce);
-    enum oidc_result end =
-        oidc_verify(exchange, slice_str(json_member_text(tokens, "id_token")), &claims);
-    if (end == OIDC_OK) end = validate_claims(exchange, claims, nonce, out);
-    if (end == OIDC_OK) oidc_claims_profile(claims, admins, guests, out);
-    bool needs_userinfo = json_object_get(claims, "name") == NULL ||
+    json_t *claims = NULL;
+    enum oidc_result end = OIDC_OK;
+    if (nonce != NULL) {
+        end = oidc_verify(exchange, slice_str(json_member_text(tokens, "id_token")), &claims);
+        if (end == OIDC_OK) end = validate_claims(exchange, claims, nonce, out);
+        if (end == OIDC_OK) oidc_claims_profile(claims, admins, guests, out);
+    }
+    bool is_login = nonce != NULL && nonce[0] != '\0';
+    bool needs_userinfo = (is_login && json_object_get(claims, "name") == NULL) ||
                           (exchange->needs_groups && !out->groups_known) ||
                           (admins != NULL && !out->admin) || (guests != NULL && !out->guest);
     if (end == OIDC_OK && needs_userinfo) end = fetch_userinfo(exchange, tokens, out);
@@ -220,17 +234,63 @@ static enum oidc_result person_read(struct oidc_exchange *exchange, const struct
                      scope);
 }
 
+static struct slice refresh_token_in(struct task *task, const json_t *tokens)
+{
+    struct buf *copy = task_secret_buf(task);
+    struct slice token = json_slice(json_object_get(tokens, "refresh_token"));
+    if (token.len <= OIDC_REFRESH_BYTES_MAX) buf_append(copy, token);
+    return buf_bytes(copy);
+}
+
 enum oidc_result oidc_person(struct oidc_context context, const struct oidc_flow *trip,
                              struct slice code, struct oidc_person *out, char why[OIDC_WHY_BYTES])
 {
     struct oidc_exchange exchange;
     json_t *tokens = NULL;
+    struct buf *form = task_secret_buf(context.task);
+    char nonce[SECRET_HASH_BYTES + 1];
+    derive(trip, "nonce", nonce);
+    oauth_field(form, "grant_type", slice_str("authorization_code"));
+    oauth_field(form, "code", code);
+    oauth_field(form, "redirect_uri", slice_str(trip->back));
+    oauth_field(form, "code_verifier", slice_str(trip->secret));
     enum oidc_result end = oidc_begin(&exchange, context, why);
-    if (end == OIDC_OK) end = fetch_tokens(&exchange, trip, code, &tokens);
-    if (end == OIDC_OK) end = person_read(&exchange, trip, tokens, out);
+    if (end == OIDC_OK) end = fetch_tokens(&exchange, form, &tokens);
+    if (end == OIDC_OK) end = person_read(&exchange, nonce, tokens, out);
+    out->refresh_token = refresh_token_in(context.task, tokens);
+    out->may_refresh = json_contains(json_object_get(exchange.discovery, "grant_types_supported"),
+                                     "refresh_token");
     json_decref(tokens);
     oidc_end(&exchange);
     return end;
+}
+
+enum oidc_result oidc_refresh(struct oidc_context context, struct slice subject, struct slice token,
+                              struct oidc_refresh *out)
+{
+    struct oidc_exchange exchange;
+    struct oidc_person *person = &out->person;
+    struct buf *form = task_secret_buf(context.task);
+    json_t *tokens = NULL;
+    oauth_field(form, "grant_type", slice_str("refresh_token"));
+    oauth_field(form, "refresh_token", token);
+    memcpy(person->subject, subject.data, subject.len);
+    enum oidc_result end = oidc_begin(&exchange, context, out->why);
+    if (end == OIDC_OK) end = fetch_tokens(&exchange, form, &tokens);
+    if (end == OIDC_OK && json_object_get(tokens, "access_token") == NULL)
+        end = oidc_fail(&exchange, OIDC_INVALID, "the provider's response has no access token");
+    if (end == OIDC_OK) {
+        /* The new tokens confirm the user's access, even if the claims cannot be read. */
+        bool has_id = json_object_get(tokens, "id_token") != NULL;
+        bool known = (has_id || json_object_get(exchange.discovery, "userinfo_endpoint") != NULL) &&
+                     person_read(&exchange, has_id ? "" : NULL, tokens, person) == OIDC_OK;
+        person->incomplete |= !known || !slice_is(subject, person->subject);
+        person->refresh_token = refresh_token_in(context.task, tokens);
+    }
+    out->retry_after_ms = exchange.retry_after_ms;
+    json_decref(tokens);
+    oidc_end(&exchange);
+    return end == OIDC_EXPIRED ? OIDC_DENIED : end;
 }
 
 enum oidc_result oidc_logout(struct oidc_context context, struct slice token,

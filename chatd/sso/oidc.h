@@ -23,13 +23,24 @@ struct oidc_context {
     struct task *task;
     struct outgoing *outgoing;
     bool needs_groups; /* A user group takes its members from the provider (oidc_groups.h). */
+    /* This saves a TLS handshake, but the request times out if the connection has died silently. */
+    bool reuses_connections;
+};
+
+/* How an authorization request differs from the first attempt. */
+enum oidc_attempt {
+    ATTEMPT_NO_GROUPS = 1,  /* The scope "groups" is left out. */
+    ATTEMPT_NO_OFFLINE = 2, /* The scope "offline_access" is left out. */
+    ATTEMPT_SCOPES = ATTEMPT_NO_GROUPS | ATTEMPT_NO_OFFLINE,
+    ATTEMPT_CONSENT = 4, /* The user is asked for consent, which a refresh token may need. */
+    ATTEMPTS_COUNT = 8,
 };
 
 /* The state of a browser's round trip to the provider. */
 struct oidc_flow {
     char secret[SECRET_BYTES + 1]; /* Stored only in the browser's cookie. */
     const char *back;              /* Our redirect URI. */
-    bool without_groups; /* Set when retrying after the provider refused the "groups" scope. */
+    unsigned attempt;              /* A mask of enum oidc_attempt. */
 };
 /* Derive the OAuth `state` parameter from the login's secret. */
 void oidc_state(const struct oidc_flow *trip, char out[SECRET_HASH_BYTES + 1]);
@@ -40,6 +51,16 @@ enum oidc_result oidc_authorization_url(struct oidc_context context, const struc
 /* Exchange an authorization code for the user's identity. */
 enum oidc_result oidc_person(struct oidc_context context, const struct oidc_flow *trip,
                              struct slice code, struct oidc_person *out, char why[OIDC_WHY_BYTES]);
+
+struct oidc_refresh {
+    struct oidc_person person; /* If `incomplete` is set, only `refresh_token` is valid. */
+    uint64_t retry_after_ms;   /* Not 0 if a request exceeded the provider's rate limit. */
+    char why[OIDC_WHY_BYTES];
+};
+/* Use a refresh token. Returns OIDC_DENIED if the provider no longer accepts it. */
+enum oidc_result oidc_refresh(struct oidc_context context, struct slice subject, struct slice token,
+                              struct oidc_refresh *out);
+
 /* Validate a logout token, and return its subject and session in *out. */
 enum oidc_result oidc_logout(struct oidc_context context, struct slice token,
                              struct oidc_person *out, char why[OIDC_WHY_BYTES]);

@@ -64,7 +64,8 @@ static const char *check_recipient(const json_t *claims, const struct oidc_expec
         return "it is for another client";
     if (party != NULL && !json_is_text(party, expected->client))
         return "it was requested by another client";
-    if (expected->nonce != NULL && !json_is_text(nonce, expected->nonce))
+    if (expected->nonce != NULL && expected->nonce[0] != '\0' &&
+        !json_is_text(nonce, expected->nonce))
         return "its nonce does not match this browser's";
     if (expected->nonce == NULL && (nonce != NULL || json_object_get(events, LOGOUT) == NULL))
         return "it is not a logout token";

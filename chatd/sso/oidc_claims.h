@@ -21,6 +21,7 @@
     X(TAKEN, "taken")      /* The identity belongs to another account. */                    \
     X(EXPIRED, "late")     /* The attempt expired, was used, or began in another browser. */ \
     X(INVALID, "odd")      /* The provider's response is invalid. */                         \
+    X(SCOPE, "odd")        /* The provider rejected a scope. */                              \
     X(DEACTIVATED, "off")  /* The account is deactivated. */
 
 enum oidc_result {
@@ -29,7 +30,12 @@ enum oidc_result {
 #undef X
 };
 
-enum { OIDC_SUBJECT_BYTES_MAX = 255, OIDC_WHY_BYTES = 448, OIDC_GROUPS_MAX = 1024 };
+enum {
+    OIDC_SUBJECT_BYTES_MAX = 255,
+    OIDC_REFRESH_BYTES_MAX = 8192,
+    OIDC_WHY_BYTES = 448,
+    OIDC_GROUPS_MAX = 1024
+};
 
 /* The user that a token identifies. */
 struct oidc_person {
@@ -46,6 +52,8 @@ struct oidc_person {
     char name[ACCOUNT_NAME_BYTES_MAX + 1]; /* The display name. */
     char login[LOGIN_BYTES_MAX + 1];       /* The email address or username at the provider. */
     bool email_is_verified;                /* `login` is a verified email address. */
+    struct slice refresh_token; /* In the task's memory; empty if the provider sent none. */
+    bool may_refresh;           /* The provider says that it issues refresh tokens. */
     /* The names in the groups and roles claims, from oidc_group_hash. Any beyond the limit are left
      * out, and so give no access. Unless `groups_known` is set, the user may have more. */
     bool groups_known;
@@ -61,7 +69,8 @@ bool oidc_person_in(const struct oidc_person *person, uint64_t group);
 
 struct oidc_expected {
     const char *issuer, *client;
-    const char *nonce; /* The ID token's nonce, or NULL for a logout token. */
+    /* The ID token's nonce. It is empty for a refreshed ID token, and NULL for a logout token. */
+    const char *nonce;
     int64_t now_ms;
 };
 

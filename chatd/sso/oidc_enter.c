@@ -4,21 +4,33 @@
 #include "chatd/accounts/browser_session.h"
 #include "chatd/db/directory.h"
 #include "chatd/sso/oidc_groups.h"
+#include "chatd/sso/oidc_lease.h"
 #include "log/base/bytes.h"
 
-/* Set the user's role from the claims. If a guest group is configured, incomplete claims never
- * promote an existing user, because the missing claims may include that group. */
+/* If a guest group is configured, incomplete claims never promote an existing user, because the
+ * missing claims may include that group. */
+struct oidc_role oidc_role_of(const struct front_oidc *settings, const struct oidc_person *person,
+                              bool created)
+{
+    bool guest = person->guest, admin = person->admin && !guest;
+    bool may_promote = created || !person->incomplete || settings->guests == NULL;
+    if (person->keep_role && !created) return (struct oidc_role){0};
+    return (struct oidc_role){
+        .sets_admin = (settings->admins != NULL || guest) && (may_promote || !admin),
+        .admin = admin,
+        .sets_guest = (settings->guests != NULL || admin) && (may_promote || guest),
+        .guest = guest};
+}
+
 static void put_role(struct db_txn *txn, const struct oidc_call *call, bool created)
 {
-    const struct oidc_person *person = &call->person;
+    struct oidc_role role = oidc_role_of(call->settings, &call->person, created);
     struct slice none = slice_str("");
-    bool guest = person->guest, admin = person->admin && !guest;
-    bool may_promote = created || !person->incomplete || call->settings->guests == NULL;
-    if (person->keep_role && !created) return;
-    if ((call->settings->admins != NULL || guest) && (may_promote || !admin))
-        db_set_or_drop(txn, slice_str(USER_RANK), admin ? slice_str(RANK_ADMIN) : none);
-    if ((call->settings->guests != NULL || admin) && (may_promote || guest))
-        db_set_or_drop(txn, slice_str(USER_GUEST), guest ? db_time(txn->task, call->now_ms) : none);
+    if (role.sets_admin)
+        db_set_or_drop(txn, slice_str(USER_RANK), role.admin ? slice_str(RANK_ADMIN) : none);
+    if (role.sets_guest)
+        db_set_or_drop(txn, slice_str(USER_GUEST),
+                       role.guest ? db_time(txn->task, call->now_ms) : none);
 }
 
 /* If the userinfo endpoint is down at sign-up, the account gets the OIDC subject as its login and
@@ -50,6 +62,7 @@ int oidc_enter(struct oidc_call *call, const struct account *account, bool creat
     /* If the user has USER_MANAGED, the LDAP sync controls their role and email address. */
     struct item_view managed;
     if (err == 0) err = db_get(task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
+    if (err == 0) err = oidc_lease_grant(txn, call->settings, person);
     if (err != 0) return err;
     if (managed.version == 0) put_role(txn, call, created);
     if (person->email_is_verified &&

@@ -6,8 +6,17 @@
 
 #include "chatd/sso/oidc_call.h"
 
-/* Log the user in, and store the role and verified email address that the provider reports. Returns
- * ERR_NOT_FOUND if the account is missing, deactivated, or has just been unlinked. */
+/* What the claims say about a user's role. The provider may leave either half undecided. */
+struct oidc_role {
+    bool sets_admin, admin;
+    bool sets_guest, guest;
+};
+struct oidc_role oidc_role_of(const struct front_oidc *settings, const struct oidc_person *person,
+                              bool created);
+
+/* Log the user in, and store the lease, and the role and verified email address that the provider
+ * reports. Returns ERR_NOT_FOUND if the account is missing, deactivated, or has just been unlinked.
+ */
 MUST_CHECK int oidc_enter(struct oidc_call *call, const struct account *account, bool created);
 
 #endif /* CHATD_SSO_OIDC_ENTER_H_ */

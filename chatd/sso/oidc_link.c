@@ -5,6 +5,7 @@
 #include "chatd/accounts/reauth.h"
 #include "chatd/accounts/second_factor.h"
 #include "chatd/live/key_logins.h"
+#include "chatd/sso/oidc_lease.h"
 #include "log/base/bytes.h"
 
 enum { LINK_MS = 10 * 60 * 1000 }; /* How long the user has to log in at the provider. */
@@ -95,6 +96,7 @@ static int route_unlink(struct rpc *rpc)
     for (struct slice rest = logins; next_item(&rest, &item);)
         db_drop(txn, item.key);
     db_drop(txn, slice_str(LOGIN_EMAIL));
+    oidc_lease_drop(txn);
     err = keep_login_method(rpc, txn);
     if (err == 0)
         err = second_factor_check_removal(rpc, txn, slice_str(""),

@@ -13,6 +13,7 @@
 #include <stdio.h>
 
 #include "chatd/sso/oidc_account.h"
+#include "chatd/sso/oidc_lease.h"
 #include "log/base/bytes.h"
 
 enum {
@@ -117,17 +118,17 @@ static int route_oidc_login(struct rpc *rpc)
 /* ---- GET /v1/oidc/back ---- */
 
 /* Return whether this browser started the login, by checking `state` against its cookie. The state
- * also shows whether this is the retry without the "groups" scope. */
+ * also shows which attempt this is. */
 static bool same_browser(struct oidc_call *call, struct trip *trip)
 {
     const char *state = oidc_field(call->rpc->task, call->rpc->http->query, "state");
     char expected[SECRET_HASH_BYTES + 1];
     if (!read_cookie(call, trip) || state == NULL) return false;
-    oidc_state(&call->trip, expected);
-    if (strcmp(expected, state) == 0) return true;
-    call->trip.without_groups = true;
-    oidc_state(&call->trip, expected);
-    return strcmp(expected, state) == 0;
+    for (call->trip.attempt = 0; call->trip.attempt < ATTEMPTS_COUNT; call->trip.attempt++) {
+        oidc_state(&call->trip, expected);
+        if (strcmp(expected, state) == 0) return true;
+    }
+    return false;
 }
 
 /* Ask the provider who the browser's user is. */
@@ -144,7 +145,29 @@ static enum oidc_result identify(struct oidc_call *call, const char *error)
     snprintf(call->why, sizeof(call->why), "the provider returned an error: %.64s%s%.200s",
              error == NULL ? "the provider sent no authorization code" : error,
              description == NULL ? "" : ": ", description == NULL ? "" : description);
+    if (error != NULL && strcmp(error, "invalid_scope") == 0) return OIDC_SCOPE;
     return error != NULL && strcmp(error, "access_denied") == 0 ? OIDC_DENIED : OIDC_INVALID;
+}
+
+/* Prepare another authorization request and return true, if that could do better than `end`. */
+static bool next_attempt(struct oidc_call *call, enum oidc_result end)
+{
+    unsigned *attempt = &call->trip.attempt;
+    const struct oidc_person *person = &call->person;
+    bool held;
+    /* Keycloak advertises every scope of the realm, but refuses those that the client lacks. */
+    if (end == OIDC_SCOPE && (*attempt & ATTEMPT_SCOPES) != ATTEMPT_SCOPES) {
+        ++*attempt;
+        return true;
+    }
+    /* Some providers issue a refresh token only after a consent screen. Others would refuse users
+     * who may not consent, so the first attempt does not ask for that screen. */
+    if (end != OIDC_OK || person->refresh_token.len > 0 || !person->may_refresh ||
+        (*attempt & (ATTEMPT_CONSENT | ATTEMPT_NO_OFFLINE)) != 0 ||
+        refresh_token_is_held(call->rpc->task, call->settings, person->subject, &held) != 0 || held)
+        return false;
+    *attempt |= ATTEMPT_CONSENT;
+    return true;
 }
 
 static int route_oidc_back(struct rpc *rpc)
@@ -153,17 +176,13 @@ static int route_oidc_back(struct rpc *rpc)
     struct trip trip = {.page = "/"};
     if (call == NULL) return 0;
     const char *error = oidc_field(rpc->task, rpc->http->query, "error");
-    bool expected = same_browser(call, &trip);
-    /* Retry without the "groups" scope. Keycloak advertises every scope of the realm, but refuses
-     * those that the client lacks. */
-    if (expected && error != NULL && strcmp(error, "invalid_scope") == 0 &&
-        !call->trip.without_groups) {
-        call->trip.without_groups = true;
+    enum oidc_result end = same_browser(call, &trip) ? identify(call, error) : OIDC_EXPIRED;
+    if (next_attempt(call, end)) {
+        call->text->len = 0;
         go_to_provider(call, &trip);
         return 0;
     }
     request_trip(rpc->request, (struct slice){NULL, 0}); /* Clear the single-use cookie. */
-    enum oidc_result end = expected ? identify(call, error) : OIDC_EXPIRED;
     if (end == OIDC_OK) end = oidc_admit(call, trip.linker);
     return_to_page(call, &trip, end);
     return 0;

@@ -16,6 +16,7 @@ enum {
     /* The minimum time between key refetches, since anyone can send a token with an unknown key
      * id. */
     KEYS_PAUSE_MS = 10 * 1000,
+    RETRY_AFTER_MS = 2000, /* For a provider that does not say how long to wait. */
     LOCK_POLL_MS = 10,
     LOCK_WAIT_MS = 2 * OAUTH_MS,
 };
@@ -71,8 +72,12 @@ static enum oidc_result ask(struct oidc_exchange *exchange, struct outgoing_requ
                             bool may_be_signed, int *status, json_t **out)
 {
     request->limit_ms = exchange->elapsed_ms < OAUTH_MS ? OAUTH_MS - exchange->elapsed_ms : 0;
+    request->own_connection = !exchange->reuses_connections;
     int got = oauth_send(exchange->task, exchange->outgoing, exchange->settings->proxy, request);
     exchange->elapsed_ms += request->elapsed_ms;
+    if (got == 429)
+        exchange->retry_after_ms =
+            request->retry_after_ms > 0 ? request->retry_after_ms : RETRY_AFTER_MS;
     *out = got < 0
                ? NULL
                : json_load_lenient(&request->answer, JSON_REJECT_DUPLICATES, &(json_error_t){0});
@@ -197,6 +202,7 @@ enum oidc_result oidc_begin(struct oidc_exchange *exchange, struct oidc_context 
                                        .task = context.task,
                                        .outgoing = context.outgoing,
                                        .needs_groups = context.needs_groups,
+                                       .reuses_connections = context.reuses_connections,
                                        .why = why};
     why[0] = '\0';
     if (!lock_cache(exchange)) return OIDC_UNAVAILABLE;

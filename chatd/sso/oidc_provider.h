@@ -19,9 +19,10 @@ struct oidc_exchange {
     json_t *discovery; /* The discovery document. */
     struct task *task;
     struct outgoing *outgoing;
-    bool needs_groups;
-    uint32_t elapsed_ms; /* The total duration of the requests after oidc_begin. */
-    char *why;           /* A buffer of OIDC_WHY_BYTES for the error message. */
+    bool needs_groups, reuses_connections;
+    uint32_t elapsed_ms;     /* The total duration of the requests after oidc_begin. */
+    uint64_t retry_after_ms; /* Not 0 if a request exceeded the provider's rate limit. */
+    char *why;               /* A buffer of OIDC_WHY_BYTES for the error message. */
 };
 
 /* Begin an exchange and load exchange->discovery. Call oidc_end even on failure. `why` is borrowed

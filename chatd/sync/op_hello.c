@@ -248,10 +248,13 @@ static void hello_judged(struct admission *admission, int err, const char *why)
         return;
     }
     if (err == ERR_PERM) {
-        bool factor = admission->permit.refusal == REFUSAL_FACTOR;
-        (void)fault_set(&fault, factor ? FAULT_FACTOR : FAULT_AUTH, "%s", why);
+        enum fault_kind kind = refusal_fault(admission->permit.refusal, FAULT_AUTH);
+        (void)fault_set(&fault, kind, "%s", why);
         hello->call.worker->stats.refusals++;
-        hello_refuse(&hello->call, &fault, factor ? CLOSE_FACTOR : CLOSE_TOKEN);
+        hello_refuse(&hello->call, &fault,
+                     kind == FAULT_LDAP     ? CLOSE_AWAY
+                     : kind == FAULT_FACTOR ? CLOSE_FACTOR
+                                            : CLOSE_TOKEN);
     } else if (access_by_browser(&admission->access) || (!passing && (answered || late))) {
         fault = fault_from_err(err);
         hello_refuse(&hello->call, &fault, CLOSE_AWAY); /* It comes back. */

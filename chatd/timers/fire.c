@@ -160,7 +160,8 @@ static int fire_message(struct firing *firing, struct timer *timer)
     firing->after_ms = reply.after_ms;
     /* Nothing was sent, so go back to TIMER_WAITING, in which the author can still cancel. In a
      * chat with slow mode, the retry may be hours away. */
-    if (untried && (limited || slice_is(error, fault_name(FAULT_NOLEADER))))
+    if (untried && (limited || slice_is(error, fault_name(FAULT_NOLEADER)) ||
+                    slice_is(error, fault_name(FAULT_LDAP))))
         err = move(firing, timer, TIMER_WAITING);
     return err != 0 ? err : ERR_BUSY;
 }

@@ -37,6 +37,7 @@ const struct shared_setting SHARED_SETTINGS[] = {
     {"oidc-admins", .flags = SHARED_CHATD, .parent = "oidc"},
     {"oidc-guests", .flags = SHARED_CHATD, .parent = "oidc"},
     {"oidc-days", .flags = SHARED_CHATD, .parent = "oidc"},
+    {"oidc-sync-interval", .flags = SHARED_CHATD, .parent = "oidc"},
     {"ldap-url", .flags = SHARED_CHATD | SHARED_LIST},
     {"ldap-ca", .flags = SHARED_CHATD | SHARED_PATH, .parent = "ldap-url"},
     {"ldap-bind-dn", .flags = SHARED_CHATD | SHARED_CREDENTIAL, .parent = "ldap-url"},

@@ -166,7 +166,7 @@ static bool send_digest(struct task *task, struct pending_digest *digest)
     const char *site = worker->front->config->origins[0];
     struct slice link = unsubscribe_link(task, site, digest->user, digest->state.secret);
     struct buf *body = task_buf(task);
-    struct permit permit = {.credential.kind = CREDENTIAL_ANY};
+    struct permit permit = {0};
     int err = write_body(task, digest, site, link, body);
     /* Check the user's access last, so that the result is current when the email is sent. */
     if (err == 0) err = permit_await(task, &permit, worker, user);

@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from kit import FRONT, PORT, TESTED, at, cli, main, metric, paused, run, until, watch, zipped
 from kit.client import DIRECT
 from kit.ldap import BASE, PASSWORD, Slapd, ldif
+from kit.one_node import clock_at
 from ldap_case import Browser, LdapCase, Passkey, attempt, log_in, single_sign_on, start_provider
 
 LOCAL = "a local password"
@@ -241,12 +242,11 @@ class OpenLdap(LdapCase):
             self.assertEqual({attempt(login, "wrong") for _ in range(11)}, {"LDAP"}, login)
         self.assertEqual(attempt("olga", LOCAL), "LDAP")
 
-    def test_an_incomplete_or_implausible_answer_deactivates_nobody(self):
+    def test_an_incomplete_answer_deactivates_nobody_and_an_empty_one_only_suspends(self):
         logins = [f"user{number}" for number in range(600)]
         directory = self.begin(*logins)
         directory.set("guests", member=directory.dn(logins[-1]))
-        for login in logins[-7:]:
-            log_in(login)
+        *_, last = map(log_in, logins[-2:])
         self.assertEqual(self.sync(), [])
         for rule, code in [("limits users size=500", "truncated"), ("access to attrs=entryUUID by * none", "attribute"),
                            ("access to attrs=member by * none", "group"),
@@ -258,14 +258,65 @@ class OpenLdap(LdapCase):
                 self.assertEqual([attempt(logins[0]), attempt(logins[-1])], ["LDAP", "ok"])
             elif code != "truncated":
                 self.assertNotEqual(attempt(logins[-1]), "ok")
+            self.assertEqual(last.ask("me.get"), "AUTH" if code == "nobody" else "ok")
         directory.restart("limits users size=1 size.prtotal=1")
         directory.add("twin", uid=logins[0])
         self.assertEqual(attempt(logins[0]), "LDAP")
         directory.restart()
-        directory.delete(*logins[-6:])
-        self.ldap("sync").want("most people are missing", 1, "6 of 7", "--force")
-        self.assertEqual([what for what, _ in audited()], ["user.role"])
-        self.assertEqual([change for change, _ in self.sync("--force")], ["deactivate"] * 6)
+        self.assertEqual([change for change, _ in self.sync()], ["reactivate"] * 2)
+        self.assertEqual(last.ask("me.get"), "ok")
+
+    def test_every_leaver_is_out_at_once_and_only_the_logout_waits_for_a_confirmation(self):
+        logins = [f"user{number}" for number in range(9)]
+        directory = self.begin(*logins)
+        browsers = [log_in(login) for login in logins]
+        passkey = Passkey(browsers[0])
+
+        def set_type(kind, some):
+            for login in some:
+                directory.set(login, employeeType=kind)
+
+        def readers():
+            return [login for login, one in zip(logins, browsers, strict=True) if one.ask("me.get") == "ok"]
+
+        set_type("former", logins[:6])
+        self.ldap("sync").want("many people are missing", 1, "6 of 9", "--force")
+        self.assertEqual((readers(), passkey.attempt()), (logins[6:], "AUTH"))
+        set_type("former", logins[6:7])
+        self.ldap("sync").want("a later leaver", 1, "7 of 9")
+        self.assertEqual(readers(), logins[7:])
+
+        set_type("staff", logins[:7])
+        self.sync()
+        self.assertEqual((readers(), passkey.attempt()), (logins, "ok"))
+
+        set_type("former", logins[:6])
+        self.ldap("sync").want("many people are missing", 1, "6 of 9")
+        self.assertEqual([change for change, _ in self.sync("--force")], ["log out"] * 6)
+        set_type("staff", logins[:6])
+        self.sync()
+        self.assertEqual((readers(), passkey.attempt(), attempt(logins[0])), (logins[6:], "AUTH", "ok"))
+
+    def test_an_outage_is_an_error_at_once_and_locks_people_out_after_a_day(self):
+        directory = self.begin("anna", "ben", ldap_sync_interval=1)
+        anna, ben, olga = log_in("anna"), log_in("ben"), local_account("Olga", "olga")
+
+        def after(offset):
+            self.front.stop().ok()
+            self.front = self.cluster.front(1, config="chatd.ini", env=clock_at(offset))
+            until(lambda: metric(1101, "chatd_ldap_syncs_total"), "a sync")
+            return [one.ask("me.get") for one in (anna, ben, olga)]
+
+        self.assertEqual(after("+3d"), ["ok"] * 3)
+        directory.delete("ben")
+        directory.process.stop()
+        watch("status").says("the LDAP sync failed").want("it is an error", 10)
+        self.assertEqual(after("+95h")[::2], ["ok", "ok"])
+        self.assertEqual(after("+97h")[::2], ["LDAP", "ok"])
+        self.assertNotEqual(ben.ask("me.get"), "ok")
+        directory.start()
+        until(lambda: anna.ask("me.get") == "ok", "her session works again")
+        self.assertEqual(ben.ask("me.get"), "AUTH")
 
     def test_a_user_group_follows_its_directory_group_and_never_holds_up_a_leaver(self):
         directory = self.begin("anna", "ben", "cara", "dora")

@@ -491,6 +491,8 @@ tests:
         values: 0x9 1x20
       - series: chatd_health_condition{instance="a", name="ldap_sync_failed", alert="ParleyLdapSyncFails"}
         values: 0x9 1x20
+      - series: chatd_health_condition{instance="a", name="oidc_sync_failed", alert="ParleyOidcSyncFails"}
+        values: 0x9 1x20
       - series: chatd_health_condition{instance="a", name="disk_low", alert="ParleyDiskLow"}
         values: 0x9 1x20
       - series: chatd_health_condition{instance="b", name="disk_low", alert="ParleyDiskLow"}
@@ -565,9 +567,18 @@ tests:
       - eval_time: 20m
         alertname: ParleyLdapSyncFails
         exp_alerts:
-          - exp_labels: { severity: ticket, name: ldap_sync_failed }
+          - exp_labels: { severity: page, name: ldap_sync_failed }
             exp_annotations:
-              summary: The LDAP sync fails, so people who have left may keep their sessions
+              summary: The LDAP sync fails, which locks its users out after a day
+              description: Run `parley status` for details and advice.
+      - eval_time: 10m
+        alertname: ParleyOidcSyncFails
+      - eval_time: 20m
+        alertname: ParleyOidcSyncFails
+        exp_alerts:
+          - exp_labels: { severity: page, name: oidc_sync_failed }
+            exp_annotations:
+              summary: The identity provider does not confirm its users, which locks them out after a day
               description: Run `parley status` for details and advice.
       - eval_time: 10m
         alertname: ParleyBackupFails

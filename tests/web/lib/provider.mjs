@@ -23,7 +23,7 @@ async function grantOf(ctx) {
         clientId: client.clientId,
         accountId: session.accountId,
     });
-    grant.addOIDCScope('openid email profile groups');
+    grant.addOIDCScope('openid email profile groups offline_access');
     await grant.save();
     return grant;
 }
@@ -50,6 +50,9 @@ export class IdentityProvider {
     admins = ['boss'];
     names = true; // Says who left, not only which session.
     userinfoStatus = 200; // Any other status makes the userinfo endpoint fail.
+    disabled = new Set(); // These people can neither log in nor refresh a token.
+    refreshes = []; // Whose tokens were refreshed, in order.
+    tokenStatus = () => 200; // Any other status makes a request to the token endpoint fail.
     held = Promise.resolve(); // Until it is kept, nobody hears who came.
 
     /** @param {string[]} fronts Addresses of the front-ends. */
@@ -58,6 +61,10 @@ export class IdentityProvider {
         provider.server = http.createServer(async (request, response) => {
             if (request.url.startsWith('/interaction/')) return provider.ask(request, response);
             if (request.url.startsWith('/token')) await provider.held;
+            const status = request.url === '/token' ? provider.tokenStatus() : 200;
+            if (status !== 200) {
+                return response.writeHead(status, status === 429 ? { 'retry-after': 1 } : {}).end();
+            }
             if (request.url === '/me' && provider.userinfoStatus !== 200) {
                 return response.writeHead(provider.userinfoStatus).end();
             }
@@ -73,21 +80,30 @@ export class IdentityProvider {
 
     /* It forgets everybody, and signs by another key from now on. With groupsScope, groups
      * have a scope of their own. metadata is added to the client's registration, and
-     * idClaims to the claims of the ID token. */
-    renew(kid, { keyType = 'rsa', groupsScope = false, metadata = {}, idClaims = [] } = {}) {
+     * idClaims to the claims of the ID token. With refresh, it issues refresh tokens after a
+     * consent screen, rotates them, and revokes a token that is used twice. */
+    renew(kid, options = {}) {
+        const { keyType = 'rsa', groupsScope, metadata, idClaims = [], refresh, adapter } = options;
         const client = {
             client_id: CLIENT,
             client_secret: SECRET,
             redirect_uris: this.fronts.map((front) => `${front}v1/oidc/back`),
             backchannel_logout_uri: `${this.fronts[1]}v1/oidc/logout`,
             backchannel_logout_session_required: true,
+            grant_types: ['authorization_code', ...(refresh ? ['refresh_token'] : [])],
             ...metadata,
         };
         this.oidc = new Provider(this.issuer, {
             clients: [client],
             jwks: { keys: [newKey(kid, keyType)] },
             cookies: { keys: ['signs cookies'] },
-            scopes: groupsScope ? ['openid', 'email', 'profile', 'groups'] : ['openid'],
+            scopes: [
+                'openid',
+                ...(groupsScope ? ['email', 'profile', 'groups'] : []),
+                ...(refresh ? ['offline_access'] : []),
+            ],
+            rotateRefreshToken: true,
+            ...(adapter && { adapter }),
             claims: {
                 openid: ['sub', 'roles', ...idClaims], // Only these are in the ID token.
                 email: ['email', 'email_verified'],
@@ -98,7 +114,7 @@ export class IdentityProvider {
             features: FEATURES,
             // The default dispatcher refuses loopback, where the test's own front-ends listen.
             fetch: (url, options) => fetch(url, { ...options, dispatcher: undefined }),
-            findAccount: (_, id) => ({ accountId: id, claims: () => this.claimsOf(id) }),
+            findAccount: (ctx, id) => this.findAccount(ctx, id),
             loadExistingGrant: grantOf,
             renderError: (ctx, { error }) => (ctx.body = page(error)),
         });
@@ -109,6 +125,12 @@ export class IdentityProvider {
             return tell.call(this, namesThem() ? who : undefined, session);
         };
         this.answer = this.oidc.callback();
+    }
+
+    findAccount(ctx, id) {
+        if (this.disabled.has(id)) return undefined;
+        if (ctx.oidc.params?.grant_type === 'refresh_token') this.refreshes.push(id);
+        return { accountId: id, claims: () => this.claimsOf(id) };
     }
 
     claimsOf(id) {
@@ -136,8 +158,34 @@ export class IdentityProvider {
         return this.listen(this.port);
     }
 
+    /* Log in at a front-end as a browser would, without the cost of one. `edit` may change each
+     * URL, and `cookies` are the browser's. Returns the page's result, and a Cookie header. */
+    async signIn(front, name, { edit = (url) => url, cookies = new Map(), query = '' } = {}) {
+        const header = () => [...cookies].map((pair) => pair.join('=')).join('; ');
+        let url = new URL(`v1/oidc/login${query}`, front);
+        for (let redirects = 0; !url.hash; redirects++) {
+            if (redirects > 24) throw new Error('the redirects do not end');
+            const isForm = url.pathname.startsWith('/interaction/');
+            const response = await fetch(url, {
+                ...(isForm && { method: 'POST', body: `login=${name}` }),
+                headers: { cookie: header(), origin: url.origin },
+                redirect: 'manual',
+            });
+            await response.arrayBuffer();
+            for (const line of response.headers.getSetCookie())
+                cookies.set(...line.match(/^([^=]*)=([^;]*)/).slice(1));
+            url = new URL(edit(response.headers.get('location')), url);
+        }
+        return { result: url.hash, cookie: header() };
+    }
+
     /* Its page: who are you? */
     async ask(request, response) {
+        const { prompt } = await this.oidc.interactionDetails(request, response);
+        if (prompt.name === 'consent') {
+            await this.oidc.interactionFinished(request, response, { consent: {} });
+            return;
+        }
         if (request.method !== 'POST') {
             response.setHeader('content-type', 'text/html').end(LOGIN);
             return;
@@ -145,7 +193,8 @@ export class IdentityProvider {
         let body = '';
         for await (const part of request) body += part;
         const accountId = new URLSearchParams(body).get('login');
-        const answer = accountId === 'eve' ? { error: 'access_denied' } : { login: { accountId } };
+        const isRefused = accountId === 'eve' || this.disabled.has(accountId);
+        const answer = isRefused ? { error: 'access_denied' } : { login: { accountId } };
         await this.oidc.interactionFinished(request, response, answer);
     }
 }

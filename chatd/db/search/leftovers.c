@@ -1,5 +1,5 @@
-/* chatd/db/search_leftovers.c -- see search_leftovers.h. */
-#include "chatd/db/search_leftovers.h"
+/* chatd/db/search/leftovers.c -- see leftovers.h. */
+#include "chatd/db/search/leftovers.h"
 
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"

@@ -1,5 +1,5 @@
-/* chatd/db/search_control.c -- see search_control.h. */
-#include "chatd/db/search_control.h"
+/* chatd/db/search/control.c -- see control.h. */
+#include "chatd/db/search/control.h"
 
 #include "chatd/proto/json.h"
 

@@ -1,4 +1,4 @@
-/* chatd/db/search_leftovers.h -- remembers unused OpenSearch indexes until they are seen to be
+/* chatd/db/search/leftovers.h -- remembers unused OpenSearch indexes until they are seen to be
  * gone.
  *
  * Every attribute under SEARCH_INDEXES names indexes and their server. The health checks warn about

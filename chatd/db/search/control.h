@@ -1,4 +1,4 @@
-/* chatd/db/search_control.h -- the operator's request to rebuild the search index.
+/* chatd/db/search/control.h -- the operator's request to rebuild the search index.
  *
  * Thread: the task's. Errors: those of chatd/db/db.h. Format: log/FORMAT.md, "Search". */
 #ifndef CHATD_DB_SEARCH_CONTROL_H_

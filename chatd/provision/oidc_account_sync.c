@@ -1,0 +1,175 @@
+/* chatd/provision/oidc_account_sync.c -- see oidc_account_sync.h. */
+#include "chatd/provision/oidc_account_sync.h"
+
+#include "chatd/admin/identity.h"
+#include "chatd/admin/user_state.h"
+#include "chatd/sso/oidc_enter.h"
+#include "chatd/sso/oidc_lease.h"
+#include "log/base/bytes.h"
+
+#define OIDC_OPERATOR "single sign-on" /* The actor in the audit log. */
+
+struct linked_account {
+    struct slice user, rows;
+    struct lease_term lease;
+    struct refresh_token refresh;
+};
+
+static bool has(const struct linked_account *account, const char *key)
+{
+    return find_item(account->rows, slice_str(key)).version != 0;
+}
+
+static int read_account(struct task *task, const struct front_oidc *settings, struct slice user,
+                        struct linked_account *account)
+{
+    static const char *const KEYS[] = {USER_LEASE_OIDC, USER_REFRESH_TOKEN, USER_ACCOUNT,
+                                       USER_MANAGED,    USER_OFF,           USER_RANK,
+                                       USER_GUEST};
+    struct store_query query = account_query(task, user, KEYS, ARRAY_COUNT(KEYS));
+    int err = db_query(task, &query);
+    struct slice rows = buf_bytes(&query.rows);
+    *account = (struct linked_account){
+        .user = user,
+        .rows = rows,
+        .lease = leases_of(rows).of[LEASE_OIDC],
+        .refresh =
+            refresh_token_of(settings, find_item(rows, slice_str(USER_REFRESH_TOKEN)).value)};
+    return err == ERR_NO_STREAM ? 0 : err;
+}
+
+static struct db_txn *txn_if_unchanged(struct task *task, const struct linked_account *account)
+{
+    static const char *const KEYS[] = {USER_LEASE_OIDC, USER_REFRESH_TOKEN};
+    struct db_txn *txn = account_txn(task, account->user);
+    for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++)
+        db_if_version(txn, slice_str(KEYS[i]),
+                      find_item(account->rows, slice_str(KEYS[i])).version);
+    db_if_absent(txn, slice_str(USER_ERASED));
+    return txn;
+}
+
+int oidc_account_inspect(struct task *task, const struct front_oidc *settings, struct slice user,
+                         enum oidc_standing *standing)
+{
+    struct linked_account account;
+    struct slice links;
+    struct item_view link;
+    *standing = STANDING_NONE;
+    int err = read_account(task, settings, user, &account);
+    if (err != 0 || !has(&account, USER_ACCOUNT) || has(&account, USER_OFF)) return err;
+    if (account.refresh.token.len > 0) *standing = STANDING_RENEWABLE;
+    if (account.refresh.token.len > 0 || settings->issuer == NULL) return 0;
+
+    err = db_list(task, KEY(USER_STREAM, user), slice_str(USER_PROVIDER), 1, &links);
+    if (err != 0 || !next_item(&links, &link)) return err;
+    /* A renewable lease has no token after a change of the issuer, or after a restore. */
+    bool unlimited = account.lease.until_ms == 0 || account.lease.renewable;
+    if (!has(&account, USER_MANAGED) &&
+        (unlimited || account.lease.until_ms > env_wall_ms(task->env)))
+        *standing = STANDING_LIMITED;
+    if (!unlimited) return 0;
+    struct db_txn *txn = txn_if_unchanged(task, &account);
+    db_if_present(txn, link.key);
+    oidc_lease_limit(txn, settings);
+    return db_commit(txn);
+}
+
+static int commit_audited(struct db_txn *txn, const struct user_state *state,
+                          struct audit_event event)
+{
+    struct audit *audit;
+    event.by_operator = true;
+    event.by = slice_str(OIDC_OPERATOR);
+    event.on = slice_from(txn->txn.stream, strlen(USER_STREAM));
+    int err = account_audit(txn->task, 0, event, &audit);
+    if (err == 0) err = state != NULL ? user_state_commit(txn, state) : db_commit(txn);
+    audit_end(audit, err, NULL, NULL);
+    return err;
+}
+
+/* A refusal looks the same for a person who was disabled and for a token that has expired. So the
+ * account stays active, and the next single sign-on gives it a new lease. The token is removed
+ * last, so that the next sync repeats these steps after a crash. */
+static int end_access(struct task *task, const struct front_oidc *settings,
+                      const struct linked_account *account)
+{
+    struct db_txn *txn = txn_if_unchanged(task, account);
+    lease_put(txn, LEASE_OIDC, 1);
+    int err = commit_audited(
+        txn, NULL,
+        (struct audit_event){.what = slice_str("user.logout"),
+                             .how = slice_str("the provider no longer confirms this user")});
+    if (err == 0) err = identity_log_out(task, (struct identity_logout){.user = account->user});
+    struct linked_account ended;
+    if (err == 0) err = read_account(task, settings, account->user, &ended);
+    if (err != 0 || ended.lease.renewable) return err;
+    txn = txn_if_unchanged(task, &ended);
+    db_drop(txn, slice_str(USER_REFRESH_TOKEN));
+    return db_commit(txn);
+}
+
+static int extend_access(struct task *task, const struct front_oidc *settings,
+                         const struct linked_account *account, struct slice token)
+{
+    struct db_txn *txn = account_txn(task, account->user);
+    db_if_version(txn, slice_str(USER_REFRESH_TOKEN),
+                  find_item(account->rows, slice_str(USER_REFRESH_TOKEN)).version);
+    if (token.len > 0 && !slice_equal(token, account->refresh.token))
+        refresh_token_put(txn, settings, (struct refresh_token){account->refresh.subject, token});
+    if (!account->lease.renewable) lease_put_renewable(txn, LEASE_OIDC);
+    return txn->txn.sets_count == 0 ? 0 : db_commit(txn);
+}
+
+static int update_role(struct task *task, const struct front_oidc *settings,
+                       const struct linked_account *account, const struct oidc_person *person)
+{
+    struct oidc_role role = oidc_role_of(settings, person, false);
+    bool was_admin = has(account, USER_RANK), was_guest = has(account, USER_GUEST);
+    /* Some providers leave the groups out when they refresh a token. */
+    bool guest = (role.sets_guest ? role.guest : was_guest) || (was_guest && !person->has_groups);
+    bool admin = (role.sets_admin ? role.admin : was_admin) && !guest;
+    if (admin == was_admin && guest == was_guest) return 0;
+    const char *name = admin ? RANK_ADMIN : guest ? RANK_GUEST : RANK_MEMBER;
+    const struct user_state state = user_state_role(task, name);
+    struct db_txn *txn = account_txn(task, account->user);
+    db_if_present(txn, slice_str(USER_REFRESH_TOKEN));
+    db_if_absent(txn, slice_str(USER_MANAGED));
+    return commit_audited(
+        txn, &state, (struct audit_event){.what = slice_str("user.role"), .how = slice_str(name)});
+}
+
+int oidc_account_renew(struct oidc_context context, const struct front_oidc *settings,
+                       struct slice user, struct oidc_refresh *refresh, enum oidc_result *result)
+{
+    struct task *task = context.task;
+    struct linked_account account;
+    *result = OIDC_OK;
+    int err = read_account(task, settings, user, &account);
+    if (err != 0 || account.refresh.token.len == 0) return err;
+    enum oidc_result answer =
+        oidc_refresh(context, account.refresh.subject, account.refresh.token, refresh);
+    if (answer == OIDC_DENIED) return end_access(task, settings, &account);
+    *result = answer;
+    if (answer != OIDC_OK) return 0;
+    err = extend_access(task, settings, &account, refresh->person.refresh_token);
+    if (err != 0 || refresh->person.incomplete) return err;
+    return has(&account, USER_MANAGED) ? 0
+                                       : update_role(task, settings, &account, &refresh->person);
+}
+
+int oidc_account_exclude(struct task *task, const struct front_oidc *settings, struct slice user,
+                         const struct leases *renewals)
+{
+    struct linked_account account;
+    int err = read_account(task, settings, user, &account);
+    if (err != 0 || account.refresh.token.len == 0) return err;
+    if (!account.lease.renewable)
+        return account.lease.until_ms > env_wall_ms(task->env)
+                   ? 0
+                   : end_access(task, settings, &account);
+    const struct leases own = {.of[LEASE_OIDC] = account.lease};
+    struct db_txn *txn = txn_if_unchanged(task, &account);
+    lease_put(txn, LEASE_OIDC, leases_end(&own, renewals).at_ms);
+    return db_commit(txn);
+}

@@ -1,0 +1,178 @@
+/* tests/web/auth/oidc_sync.test.mjs -- access lasts only while the identity provider confirms it.
+ *
+ * The provider is a certified one that sends no back-channel logout here. The front-end asks it
+ * every second, and is restarted with a later clock where a day must pass. */
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, test } from 'node:test';
+
+import { Cluster } from '../../lib/cluster.mjs';
+import { shiftedClock } from '../../lib/environment.mjs';
+import { until } from '../../lib/until.mjs';
+import { IdentityProvider } from '../lib/provider.mjs';
+
+const PASSWORD = 'correct horse';
+
+let cluster;
+let provider;
+let users;
+
+async function startFront(j, env) {
+    const secret = await cluster.file('oidc.secret', provider.secret);
+    const options = [
+        ...['--oidc', provider.issuer, '--oidc-client', provider.client, '--oidc-secret', secret],
+        ...['--oidc-admins', 'admins', '--oidc-sync-interval', 1],
+    ];
+    await cluster.startFront(j, options, { env });
+}
+
+async function skipTo(offset) {
+    await cluster.stopFront(1);
+    await startFront(1, shiftedClock(offset));
+}
+
+beforeEach(async () => {
+    users = [];
+    cluster = await Cluster.start();
+    provider = await IdentityProvider.start([cluster.url(1), cluster.url(2)]);
+    provider.renew('first', { refresh: true });
+    await startFront(1);
+});
+
+afterEach(async () => {
+    for (const user of users) user.close();
+    await cluster.stop();
+    await provider.goAway();
+});
+
+function visitor() {
+    users.push(cluster.visitor());
+    return users.at(-1);
+}
+
+async function bySingleSignOn(name) {
+    const { result, cookie } = await provider.signIn(cluster.url(1), name);
+    assert.equal(result, '#signin=in');
+    const user = Object.assign(visitor(), { cookie });
+    user.id = (await user.ask('me.get')).u;
+    return user;
+}
+
+/* A user who has a password, and whom an operator has then linked to the provider. */
+async function linked(name) {
+    const fields = { code: await cluster.invite(), name, login: name, password: PASSWORD };
+    const user = await visitor().signIn('join', fields);
+    await cluster.parley('sso', 'link', user.id, provider.issuer, name);
+    return user;
+}
+
+const byPassword = (login) => visitor().signIn('login', { login, password: PASSWORD });
+const statuses = (...some) => Promise.all(some.map((user) => user.status('me.get')));
+const status = () => cluster.parley('status').catch((error) => `unhealthy ${error.stdout}`);
+
+async function afterSyncs(name, count = 2) {
+    const seen = () => provider.refreshes.filter((id) => id === name).length;
+    const wanted = seen() + count;
+    await until(`the provider is asked about ${name}`, () => seen() >= wanted);
+}
+
+test('a user who is disabled at the provider is out by every path', async () => {
+    const laptop = await linked('boss');
+    const [phone, colleague] = [await bySingleSignOn('boss'), await bySingleSignOn('zoe')];
+    const { token } = await phone.ask('bot.add', { name: 'Helper' });
+    const bot = Object.assign(visitor(), { token, page: undefined });
+    const connections = await Promise.all([laptop, phone, bot].map((user) => user.connect()));
+    await afterSyncs('boss');
+    assert.deepEqual(await statuses(laptop, phone, bot), [200, 200, 200]);
+
+    provider.disabled.add('boss');
+    await Promise.all(connections.map(({ closed }) => closed));
+    assert.deepEqual(await statuses(laptop, phone, bot, colleague), [401, 401, 401, 200]);
+    await assert.rejects(byPassword('boss'), /log in with single sign-on/);
+    await until('the audit log has the reason', async () =>
+        /no longer confirms/.test(await cluster.parley('audit', '--action', 'user.logout')),
+    );
+
+    await afterSyncs('zoe');
+    provider.disabled.clear();
+    assert.equal((await bySingleSignOn('boss')).id, phone.id);
+    assert.deepEqual(await statuses(laptop, phone, await byPassword('boss')), [401, 401, 200]);
+});
+
+test('roles follow the provider without a login, on any number of front-ends', async () => {
+    await startFront(2);
+    const boss = await bySingleSignOn('boss');
+    const hasRank = (rank) => async () => (await boss.ask('me.get')).rank === rank;
+    provider.admins = [];
+    await until('the role is gone', hasRank(undefined));
+    await cluster.stopFront(2);
+    provider.admins = ['boss'];
+    await until('the role is back', hasRank('admin'));
+    await afterSyncs('boss');
+    const audit = await cluster.parley('audit', '--action', 'user.role', '--json');
+    assert.equal(audit.match(/"operator":"single sign-on"/g).length, 2);
+});
+
+test('an outage is an error at once, and locks people out after a day', async () => {
+    const [zoe, max] = [await bySingleSignOn('zoe'), await bySingleSignOn('max')];
+    await afterSyncs('max');
+    await provider.goAway();
+    provider.disabled.add('max');
+    await until('status fails', async () => /^unhealthy.*does not confirm/s.test(await status()));
+    await skipTo('+23h');
+    assert.deepEqual(await statuses(zoe), [200]);
+    await skipTo('+25h');
+    assert.deepEqual(await statuses(zoe, max), [503, 503]);
+
+    await provider.comeBack();
+    await until('her session works again', async () => (await zoe.status('me.get')) === 200);
+    assert.deepEqual(await statuses(max), [401]);
+});
+
+test('a user whom the provider never answers for is out after a day', async (t) => {
+    const all = [];
+    for (const name of ['zoe', 'ada', 'max']) all.push(await bySingleSignOn(name));
+    const find = provider.findAccount.bind(provider);
+    t.mock.method(provider, 'findAccount', (context, id) => {
+        if (id === 'max') throw new Error('as Dex does for a user who was deleted upstream');
+        return find(context, id);
+    });
+    await until('status warns', async () => /did not confirm 1 of/.test(await status()));
+    assert.deepEqual(await statuses(...all), [200, 200, 200]);
+    await skipTo('+25h');
+    await until('only he is out', async () => `${await statuses(...all)}` === '200,200,401');
+});
+
+test('the sync waits for a provider that limits its rate', async () => {
+    const all = [];
+    for (const name of ['ada', 'bo', 'cy', 'di', 'max']) all.push(await bySingleSignOn(name));
+    let [nextMs, left, refused] = [0, 0, 0];
+    provider.tokenStatus = () => {
+        if (Date.now() >= nextMs) [nextMs, left] = [Date.now() + 1000, 2];
+        if (left-- > 0) return 200;
+        refused++;
+        return 429;
+    };
+    provider.disabled.add('max');
+    await afterSyncs('ada');
+    await until('only he is out', async () => (await all[4].status('me.get')) === 401);
+    assert.deepEqual(await statuses(...all), [200, 200, 200, 200, 401]);
+    assert.ok(refused > 0);
+    assert.doesNotMatch(await status(), /confirm/);
+});
+
+test('without a refresh token, oidc-days limits every way in, and status says so', async () => {
+    provider.renew('first');
+    await skipTo('+0');
+    const [moritz, zoe] = [await linked('moritz'), await bySingleSignOn('zoe')];
+    await until('status warns', async () =>
+        /no refresh token for 2 .* 7 days/.test(await status()),
+    );
+    await skipTo('+6d');
+    assert.deepEqual(await statuses(moritz, zoe), [200, 200]);
+    await skipTo('+8d');
+    assert.deepEqual(await statuses(moritz, zoe), [401, 401]);
+    await assert.rejects(byPassword('moritz'), /log in with single sign-on/);
+
+    await cluster.parley('sso', 'unlink', moritz.id);
+    assert.deepEqual(await statuses(await byPassword('moritz')), [200]);
+});
