@@ -26,6 +26,7 @@ add_library(parley_raft STATIC
   tls/tls_error.c
   wire/cut.c
   wire/deadline.c
+  wire/denylist.c
   wire/frame.c
   wire/identity.c
   wire/links_msg.c

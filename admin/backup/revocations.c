@@ -84,7 +84,8 @@ static void key_decode(struct reader *r, struct revocation *out)
                      !slice_is(out->stream, REPORTS_STREAM)) ||
                     out->user.len > 0;
     else if (out->kind == REVOKED_POLICY || out->kind == REVOKED_GROUP ||
-             out->kind == REVOKED_FORKS || out->kind == REVOKED_LIST)
+             out->kind == REVOKED_FORKS || out->kind == REVOKED_LIST ||
+             out->kind == REVOKED_CERTIFICATES)
         r->failed = out->stream.len == 0 || out->user.len > 0;
     else
         r->failed = out->kind != REVOKED_ACCESS || !access_stream_is(out->stream, &owner) ||
@@ -206,7 +207,7 @@ void revocations_encode(const struct revocations *revocations, struct buf *out)
 static bool bytes_fit(enum revocation_kind kind, struct slice bytes)
 {
     struct reader r = reader_of(bytes);
-    if (kind == REVOKED_MEMBER) return true;
+    if (kind == REVOKED_MEMBER || kind == REVOKED_CERTIFICATES) return true;
     if (kind == REVOKED_EDIT_TEXT) {
         (void)read_varint(&r);
         (void)read_varint(&r);

@@ -38,9 +38,10 @@ enum revocation_kind {
      * stream, `last` is where it ended when it was last deleted. */
     REVOKED_LIST,
     /* These need version 3 of the file. */
-    REVOKED_EDITS,      /* The edited messages of a chat. */
-    REVOKED_EDIT_TEXT,  /* The latest edit of one message, whose seq in decimal is in `user`. */
-    REVOKED_ENCRYPTION, /* The chat is encrypted end to end. */
+    REVOKED_EDITS,        /* The edited messages of a chat. */
+    REVOKED_EDIT_TEXT,    /* The latest edit of one message, whose seq in decimal is in `user`. */
+    REVOKED_ENCRYPTION,   /* The chat is encrypted end to end. */
+    REVOKED_CERTIFICATES, /* The cluster map's list (raft/wire/denylist.h), as JSON in `bytes`. */
     REVOKED_KINDS_END
 };
 

@@ -10,6 +10,7 @@
 
 #include "admin/backup/revocations_edits.h"
 #include "admin/cli/sync.h"
+#include "admin/cluster/map.h"
 #include "admin/cold/pieces.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/keys.h"
@@ -103,6 +104,16 @@ static int record_forks(struct recorder *recorder)
         buf_slice(&one->bytes, item.value);
     }
     return scan->err;
+}
+
+static int record_certificates(struct recorder *recorder)
+{
+    struct buf *list = task_buf(recorder->link->task);
+    int err = map_read_revoked(recorder->link->task, list);
+    if (err == 0 && list->len > 0 && recorder->revocations->has_edits)
+        buf_keep(&entry_touch(recorder, REVOKED_CERTIFICATES, slice_str(""))->bytes,
+                 buf_bytes(list));
+    return err;
 }
 
 static int record_list(struct recorder *recorder)
@@ -486,6 +497,7 @@ static int record_stream(void *arg, struct slice stream, const struct stream_hea
     if (list_stream_is(stream)) return record_list(recorder);
     if (slice_is(stream, RESTORE_STREAM)) return record_forks(recorder);
     int err = record_policy(recorder);
+    if (err == 0 && slice_is(stream, CLUSTER_STREAM)) return record_certificates(recorder);
     if (err == 0 && head->first > 1 && slice_starts(stream, APP_STREAM))
         return record_stream_deletion(recorder);
     bool reports = slice_is(stream, REPORTS_STREAM);

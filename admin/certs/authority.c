@@ -14,12 +14,13 @@
 #include <unistd.h>
 
 #include "admin/cli/cli.h"
+#include "raft/wire/denylist.h"
 
 enum {
     SERIAL_BYTES = 16, /* X.509 allows up to 20. */
     PATH_BYTES = CLI_PATH_BYTES + 300,
 };
-static const int64_t HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS;
+static const int64_t DAY_MS = 24 * 3600 * 1000;
 /* 2026-01-01. An earlier time means that the clock has not been set since boot. */
 static const int64_t CLOCK_MS_MIN = 1767225600000;
 
@@ -80,10 +81,10 @@ static void extend(X509 *x509, X509 *issuer, int what, const char *value)
 
 /* Create a certificate for `key` with a random serial number. Its validity starts an hour before
  * `now_ms`, to allow for clock skew. It starts no later than that of `old`, if there is one,
- * because a clock that is far ahead also triggers a renewal. */
+ * so that it is revoked with `old`, and because a clock that is far ahead triggers a renewal. */
 static X509 *certificate_new(EVP_PKEY *key, const X509 *old, int64_t now_ms, int64_t until_ms)
 {
-    int64_t from_ms = now_ms - HOUR_MS;
+    int64_t from_ms = now_ms - CERT_BACKDATE_MS;
     if (old != NULL && cert_from_ms(old) < from_ms) from_ms = cert_from_ms(old);
     uint8_t serial[SERIAL_BYTES];
     X509 *x509 = X509_new();

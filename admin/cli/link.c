@@ -47,8 +47,9 @@ int cli_no_node(const struct cli *cli, int err)
         cli->nodes_count > 1 ? " or the other addresses" : "", err_text(err),
         err == ERR_FOREIGN && cli->dir[0] == '\0'
             ? "; if it is a restore drill, name its folder with --dir"
-        : cli->guessed ? "; to use another cluster, set --nodes, PARLEY_NODES or " CLI_FILE
-                       : "");
+        : err == ERR_CERT ? "; or it was revoked, which `parley cert list --revoked` shows"
+        : cli->guessed    ? "; to use another cluster, set --nodes, PARLEY_NODES or " CLI_FILE
+                          : "");
 }
 
 int cli_open_loop(struct cli_link *link)

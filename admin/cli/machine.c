@@ -95,8 +95,9 @@ static int note_retired(void *arg, const struct setting *setting, char fault[SET
     (void)fault;
     if (strcmp(setting->name, "retired") == 0)
         output_note(
-            "this machine was replaced or removed, and its services are stopped; to add it again, "
-            "run `parley-server join --reset`\n");
+            "this machine was replaced or removed, and its services are stopped. It keeps its "
+            "data and the cluster's keys until you erase its disks. To add it again, run "
+            "`parley-server join --reset`\n");
     return 0;
 }
 

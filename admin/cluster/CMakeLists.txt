@@ -4,7 +4,8 @@ target_sources(parley PRIVATE
   backups/progress.c
   bootstrap.c
   bootstrap_command.c
-  cert_list.c
+  certs/list.c
+  certs/revoke.c
   cold_nodes.c
   conditions.c
   data_key.c

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "admin/cluster/advice.h"
+#include "admin/cluster/certs/revoke.h"
 #include "admin/cluster/group_report.h"
 #include "log/base/level.h"
 #include "raft/client/layout.h"
@@ -423,6 +424,10 @@ int form_filled(struct cli *cli, struct cli_link *link, const struct form_data *
     if (rv == 0) rv = filled_check(&fresh, data->level);
     if (rv == 0) rv = map_make(cli, &fresh, map);
     supersedes_store(&data->supersedes, map);
+    if (map->level >= DENYLIST_LEVEL) map->revoked = data->revoked;
+    if (rv == 0) rv = revoke_check_own(cli, &map->revoked);
+    for (unsigned i = 0; rv == 0 && i < cli->nodes_count; i++)
+        rv = revoke_check_node(said_by(&fresh, i), &map->revoked);
     if (rv == 0) rv = data->choose(data->arg, &fresh.survey, seeding.places);
     if (rv == 0 && data->fill != NULL) {
         joiners_mark(&fresh, map, &seeding);

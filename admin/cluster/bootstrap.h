@@ -43,6 +43,7 @@ struct form_data {
     struct form_shape shape;
     struct resize_regions regions;
     struct supersedes supersedes;
+    struct denylist revoked;
     /* Choose the replica of each partition p that receives its data, cli->nodes[places[p]]. The
      * others copy it from there. survey->map is the planned map. */
     int (*choose)(void *arg, const struct survey *survey, uint8_t *places);

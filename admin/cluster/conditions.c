@@ -8,6 +8,7 @@
 #include <openssl/x509.h>
 #include <unistd.h>
 
+#include "admin/cluster/certs/revoke.h"
 #include "admin/cluster/health.h"
 #include "chatd/health/records.h"
 #include "chatd/proto/json.h"
@@ -234,6 +235,7 @@ int conditions_check_new_node(const struct cli *cli, const struct env_address *a
     if (json_is_null(json_object_get(status, "cluster")) &&
         (rv = survey_make(&members, &cluster)) == 0) {
         rv = compare_settings(survey_newest(&cluster), status, ADDRESS_TEXT(at));
+        if (rv == 0) rv = revoke_check_node(status, &cluster.map.revoked);
         survey_free(&cluster);
     }
     survey_free(&newcomer);

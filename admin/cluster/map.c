@@ -42,10 +42,24 @@ int map_read(struct cli_link *link, const struct survey *survey, json_t **out)
     return *out == NULL ? ERR_NOT_FORMED : 0;
 }
 
-int map_write(const struct cli *cli, struct cli_link *link, json_t *map, const char *what)
+int map_read_revoked(struct task *task, struct buf *out)
+{
+    struct buf text = {0};
+    int err = pieces_read(task, &text);
+    json_t *map = json_loadb((const char *)text.data, text.len, 0, NULL);
+    char *revoked = json_dumps(json_object_get(map, "revoked"), JSON_COMPACT);
+    if (err == 0 && revoked != NULL) buf_put(out, revoked, strlen(revoked));
+    free(revoked);
+    json_decref(map);
+    buf_free(&text);
+    return err;
+}
+
+int map_write(const struct cli *cli, struct cli_link *link, json_t *map, const char *what,
+              const char *on)
 {
     struct audit *audit;
-    int rv = record_begin(cli, link, what, "", "", &audit);
+    int rv = record_begin(cli, link, what, on, "", &audit);
     if (rv != 0) return rv;
     uint64_t version = survey_version(map) + 1;
     json_object_set_new(map, "version", json_sprintf("%llu", (unsigned long long)version));

@@ -11,9 +11,12 @@
 /* As it is now, in *out, which the caller frees. An ERR_*: partition 0 has no leader. */
 MUST_CHECK int map_read(struct cli_link *link, const struct survey *survey, json_t **out);
 /* Write map, as it was read and then changed, under the next version, unless somebody else did;
- * what is recorded (admin/cli/audit.h). 0, or an exit code after its message. */
+ * `what` and `on` are recorded (admin/cli/audit.h). 0, or an exit code after its message. */
 MUST_CHECK int map_write(const struct cli *cli, struct cli_link *link, json_t *map,
-                         const char *what);
+                         const char *what, const char *on);
+/* Append the stored map's revoked certificates as JSON. Nothing is appended if there are none, or
+ * if the map changes while it is read. Returns 0 or an ERR_*. */
+MUST_CHECK int map_read_revoked(struct task *task, struct buf *out);
 
 /* Poll the nodes with ask until is_taken holds; what names the change in the error message. Needs
  * cli->link. 0, or an exit code after its message. */

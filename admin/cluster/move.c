@@ -118,7 +118,7 @@ static int map_move(const struct survey *survey, struct cli_link *link, unsigned
     if (err != 0) return cli_fail(EXIT_UNHEALTHY, "cannot read the cluster map: %s", err_text(err));
     late_tell(survey, link, map);
     *moved = map_correct(survey, map);
-    int rv = *moved > 0 ? map_write(survey->cli, link, map, "cluster.move") : 0;
+    int rv = *moved > 0 ? map_write(survey->cli, link, map, "cluster.move", "") : 0;
     json_decref(map);
     return rv;
 }

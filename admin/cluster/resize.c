@@ -13,6 +13,7 @@
 #include "admin/cli/machine.h"
 #include "admin/cli/prompt.h"
 #include "admin/cluster/bootstrap.h"
+#include "admin/cluster/certs/revoke.h"
 #include "admin/cluster/conditions.h"
 #include "admin/cluster/plan.h"
 
@@ -183,17 +184,58 @@ static void print_resize_result(const struct resize_job *r)
         printf("done\n");
 }
 
+/* Say what the removed machines still have. These are notes, so that --json shows them too. */
+static void print_leftovers(const struct resize_job *r)
+{
+    output_note("%s: the data and the keys stay on disk until you delete them\n", r->object);
+    if (!r->request.has_certificates) return;
+    if (r->request.revokes)
+        output_note("%s: the certificates are revoked\n", r->object);
+    else
+        output_note(
+            "parley: warning: %s: the certificates could not be revoked yet: finish the upgrade "
+            "with `parley cluster upgrade`, then run `parley cert revoke node NUMBER`\n",
+            r->object);
+    if (machine_number() != 0)
+        output_note(
+            "The agents now revoke a removed machine's other certificates. But it has the "
+            "authority's key and can issue new ones");
+    else
+        output_note(
+            "Revoke a removed machine's other certificates with `parley cert revoke`. If it has "
+            "ca.key, it can issue new ones");
+    output_note(", so erase its disks, or replace the authority as security.md describes\n");
+}
+
 static int plan_run(const struct cli *cli, struct resize_job *r)
 {
-    struct audit *audit;
+    struct audit *audit, *revocation = NULL;
     char what[32];
     snprintf(what, sizeof(what), "cluster.%s", kind_names[r->request.kind]);
     int rv = record_begin(cli, r->link, what, r->object, "", &audit);
     if (rv != 0) return rv;
-    rv = carry_out(r);
-    record_end(r->link, audit, rv == EXIT_FINE ? 0 : r->err == 0 ? ERR_TIMEOUT : r->err);
-    if (rv == EXIT_FINE && !output_is_json()) print_resize_result(r);
+    if (r->request.revokes)
+        rv = record_begin(cli, r->link, "cert.revoke", r->object, "", &revocation);
+    if (rv == 0) rv = carry_out(r);
+    int err = rv == EXIT_FINE ? 0 : r->err == 0 ? ERR_TIMEOUT : r->err;
+    record_end(r->link, audit, err);
+    if (revocation != NULL) record_end(r->link, revocation, err);
+    if (rv != EXIT_FINE) return rv;
+    if (r->request.revokes) revoke_await_cutoff(r->link);
+    if (!output_is_json()) print_resize_result(r);
+    if (r->request.kind == RESIZE_REMOVE) print_leftovers(r);
     return rv;
+}
+
+/* The command could not finish with the certificate of a node that it removes. */
+static int check_own_certificate(const struct cli *cli, const struct client_resize *request)
+{
+    struct task *task = cli->link->task;
+    struct denylist *leaving = task_alloc(task, sizeof(*leaving));
+    for (leaving->count = 0; leaving->count < request->count; leaving->count++)
+        leaving->entries[leaving->count] = denylist_entry_for(
+            CERT_NODE, task_format(task, "%u", request->numbers[leaving->count]).data, INT64_MAX);
+    return revoke_check_own(cli, leaving);
 }
 
 static int resize_connected(struct cli *cli, struct resize_job *r, bool dry_run)
@@ -201,7 +243,8 @@ static int resize_connected(struct cli *cli, struct resize_job *r, bool dry_run)
     r->link = cli->link;
     r->request.deadline_ms = STEP_MS;
     r->request.done = step_done;
-    int rv = plan_make(r);
+    int rv = r->request.kind == RESIZE_REMOVE ? check_own_certificate(cli, &r->request) : 0;
+    if (rv == 0) rv = plan_make(r);
     if (rv == 0 && !output_is_json()) print_resize_plan(r);
     for (unsigned i = 0; rv == 0 && r->request.kind == RESIZE_ADD && i < r->request.count; i++)
         rv = conditions_check_new_node(cli, &r->request.at[i]);
@@ -279,7 +322,9 @@ const struct command COMMAND_CLUSTER_REMOVE = {
     .arguments = "NODE ...",
     .arguments_max = NODES_MAX - 1,
     .summary = "Remove nodes from the cluster permanently",
-    .details = "Before a node is removed, its partitions move to the remaining nodes.",
+    .details =
+        "Before a node is removed, its partitions move to the remaining nodes. Its certificate is "
+        "then revoked. It keeps its data and keys until you delete them.",
     .example = "parley cluster remove 4 5",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(resize_options, OPTIONS),

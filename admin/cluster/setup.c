@@ -324,6 +324,18 @@ static int sign(const struct setup *setup, const struct authority *authority, un
     return authority_sign(authority, folder, &wanted, setup->now_ms);
 }
 
+/* Each machine's operator.pem has its own name, so that it can be revoked without the others. */
+static int sign_operator(const struct setup *setup, const struct authority *authority, unsigned i)
+{
+    char name[24], from[PATH_BYTES], to[PATH_BYTES];
+    snprintf(name, sizeof(name), "operator%u", i);
+    snprintf(from, sizeof(from), "%s/%u/%s.pem", setup->dir, i, name);
+    snprintf(to, sizeof(to), "%s/%u/operator.pem", setup->dir, i);
+    int rv = sign(setup, authority, i, name, "URI:parley:operator");
+    if (rv != 0 || rename(from, to) == 0) return rv;
+    return cli_fail(EXIT_FAILED, "cannot create %s: %s", to, strerror(errno));
+}
+
 /* Link the CA's certificate, but not its key, into the machine's folder. */
 static int link_authority(const struct setup *setup, unsigned i)
 {
@@ -347,7 +359,7 @@ static int write_certificates(const struct setup *setup, const struct authority 
     snprintf(name, sizeof(name), "chat%u", i);
     authority_role(CERT_FRONT_END, 0, alt);
     if (rv == 0) rv = sign(setup, authority, i, name, alt);
-    if (rv == 0) rv = sign(setup, authority, i, "operator", "URI:parley:operator");
+    if (rv == 0) rv = sign_operator(setup, authority, i);
     return rv == 0 ? link_authority(setup, i) : rv;
 }
 

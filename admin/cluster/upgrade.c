@@ -71,7 +71,7 @@ static int raise_level(struct cli *cli, const struct survey *survey)
     if (level_is_unfinished(level)) rv = prepare_old_data(cli->link->task, level);
     if (rv == 0 && level < LEVEL_MAX) {
         json_object_set_new(map, "level", json_integer(LEVEL_MAX));
-        rv = map_write(cli, cli->link, map, "cluster.upgrade");
+        rv = map_write(cli, cli->link, map, "cluster.upgrade", "");
     }
     json_decref(map);
     return rv == 0 ? map_await(cli, survey_make, is_taken, "cluster level") : rv;

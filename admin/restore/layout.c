@@ -1,5 +1,5 @@
-/* admin/restore/layout.c -- gives a restored cluster the replica count, the preferred regions and
- * the superseded clusters of the old one; see restore.h.
+/* admin/restore/layout.c -- gives a restored cluster the replica count, the preferred regions, the
+ * superseded clusters and the revoked certificates of the old one; see restore.h.
  *
  * All of these are in the cluster map, but partition 0 stores the map only once it has been
  * changed. If the map was never changed, the old cluster had no preferred regions, and its replica
@@ -161,16 +161,34 @@ static int replicas_choose(const struct restore_job *job, const struct identity 
     return *out != 0 || cli->nodes_count == old->nodes_count ? 0 : form_check_nodes(cli);
 }
 
+/* A certificate stays revoked if any source says so, including those after the backup. */
+static void revoked_inherit(struct restore_job *job, const struct identity *old,
+                            struct denylist *out)
+{
+    denylist_merge(out, &old->revoked);
+    for (struct revocations *each = &job->revocations; each != NULL; each = each->next) {
+        const struct revocation *one = revocations_find(
+            each, REVOKED_CERTIFICATES, slice_str(CLUSTER_STREAM), slice_str(""), false);
+        if (one == NULL) continue;
+        json_t *list = json_loadb((const char *)one->bytes.data, one->bytes.len, 0, NULL);
+        if (!denylist_parse(list, out))
+            output_note("parley: warning: the list of revoked certificates is damaged\n");
+        json_decref(list);
+    }
+}
+
 int restore_layout_plan(struct restore_job *job, struct form_data *out)
 {
     struct identity *old = mem_zero(sizeof(*old));
     bool single = job->cli->nodes_count == 1;
     bool may_inherit =
-        identity_is_restored(job->backup.cluster) && job->backup.level >= LEVEL_SUPERSEDE;
+        job->backup.level >= DENYLIST_LEVEL ||
+        (identity_is_restored(job->backup.cluster) && job->backup.level >= LEVEL_SUPERSEDE);
     int rv = !single || may_inherit ? old_map_read(job, old) : 0;
     if (!drill_is_active()) {
         out->supersedes = supersedes_of(old);
         supersedes_add(&out->supersedes, job->backup.cluster);
+        revoked_inherit(job, old, &out->revoked);
     }
     if (single) memset(old, 0, sizeof(*old));
     if (rv == 0) rv = replicas_choose(job, old, &out->shape.replicas);
@@ -193,7 +211,7 @@ int restore_layout_save(struct restore_job *job)
                       err_text(err));
     else if (survey_version(map) == 1)
         rv = map_write(job->cli, &job->link, map,
-                       has_regions ? "cluster.regions" : "cluster.supersede");
+                       has_regions ? "cluster.regions" : "cluster.supersede", "");
     json_decref(map);
     survey_free(&survey);
     return rv;

@@ -123,6 +123,7 @@ static const struct line {
     {"org.encrypt", NULL, "set end-to-end encryption to: {how}"},
     {"cluster.add", NULL, "added {on} to the cluster"},
     {"cluster.remove", NULL, "removed {on} from the cluster"},
+    {"cert.revoke", NULL, "revoked the certificates of {on}"},
     {"cluster.drain", NULL, "moved all partitions off {on}"},
     {"cluster.undrain", NULL, "moved partitions back onto {on}"},
     {"cluster.replicas", NULL, "set the number of replicas to {on}"},

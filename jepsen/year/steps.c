@@ -228,6 +228,8 @@ static void three_to_one(const struct scene *scene)
 
 static void one_to_three(const struct scene *scene)
 {
+    node_certify(scene->site, 1); /* Their removal has revoked the old certificates. */
+    node_certify(scene->site, 2);
     nodes_add(scene->site, 1, 2);
 }
 

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "raft/client/client_impl.h"
+#include "raft/program/cert.h"
 
 enum {
     SILENT_MS = 3 * CLIENT_PROBE_MS,     /* Three probes without an answer. */
@@ -270,11 +271,26 @@ static int take_frame(void *arg, uint8_t kind, struct slice body)
     return err;
 }
 
+/* Whether a node that the cluster has removed still responds at its former address. */
+static bool is_former_node(const struct client_node *node)
+{
+    const struct wire_map *map = &node->client->map;
+    const X509 *x509;
+    unsigned number;
+    if (!node->choice.removed || !env_conn_certificate(node->client->env, node->conn, &x509) ||
+        x509 == NULL || cert_role(x509, &number) != CERT_NODE)
+        return false;
+    for (unsigned i = 0; i < map->nodes_count; i++)
+        if (map->nodes[i].number == number) return false;
+    return true;
+}
+
 static int frame_received(void *arg, uint8_t kind, struct slice body)
 {
     struct client_node *node = arg;
     if (kind == WIRE_ERROR) return take_error(node, body);
     if (choice_revoked(node) || node->state == NODE_CLOSING) return ERR_FOREIGN;
+    if (is_former_node(node)) return ERR_FOREIGN;
     if (kind == WIRE_SUPERSEDES) return choice_take_supersedes(node, body);
     return choice_defer(node, kind, body) ? 0 : take_frame(node, kind, body);
 }

@@ -98,6 +98,7 @@ static void poll_done(struct resizing *r)
         snprintf(r->step.why, sizeof(r->step.why), "the cluster map is being changed");
         err = ERR_BUSY;
     }
+    r->req->now_ms = env_wall_ms(r->client->env);
     if (err == 0) err = resize_decide(&r->polled, r->req, &r->step);
     if (err != 0 || r->req->dry || r->step.act == RESIZE_WAIT)
         end(r, err);

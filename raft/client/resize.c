@@ -339,6 +339,35 @@ static bool is_in_place(const struct status_poll *polled, unsigned p)
     return !replicas_any_leaving(row);
 }
 
+/* Revoke the certificates of the leaving nodes: all that have been issued so far, and the one in
+ * use even if its issuer's clock was ahead. */
+static void revoke_leaving(struct status_poll *polled, int64_t now_ms)
+{
+    struct identity *map = &polled->map;
+    for (const struct identity_node *node = map->nodes; node < map->nodes + map->nodes_count;
+         node++) {
+        char number[4];
+        if (!node->leaving) continue;
+        int64_t cutoff_ms =
+            (int64_t)status_poll_number(status_poll_member(polled, node), "cert_from_ms");
+        if (cutoff_ms < now_ms - CERT_BACKDATE_MS || cutoff_ms > now_ms)
+            cutoff_ms = now_ms - CERT_BACKDATE_MS;
+        snprintf(number, sizeof(number), "%u", node->number);
+        CHECK(denylist_add(&map->revoked, denylist_entry_for(CERT_NODE, number, cutoff_ms), 0));
+    }
+}
+
+static void revocation_plan(const struct status_poll *polled, struct client_resize *req)
+{
+    const struct identity *map = &polled->map;
+    unsigned leaving_count = map->nodes_count - req->nodes_count;
+    if (leaving_count == 0) return; /* Keep the result of the step that removed them. */
+    for (unsigned i = 0; i < polled->count; i++)
+        req->has_certificates |= status_poll_number(polled->response[i], "cert_until_ms") != 0;
+    req->revokes = req->has_certificates && map->level >= DENYLIST_LEVEL &&
+                   map->revoked.count + leaving_count <= DENYLIST_MAX;
+}
+
 /* Remove leaving nodes from the map. Returns false if there were none. */
 static bool map_retire(struct identity *map)
 {
@@ -367,6 +396,7 @@ static void change_watch(struct status_poll *polled, struct client_resize *req,
     bool healthy = others_healthy(polled, req, step) == 0;
     if (req->done_count < polled->map.parts_count || (!healthy && req->kind == RESIZE_REMOVE))
         return;
+    if (req->revokes) revoke_leaving(polled, req->now_ms);
     if (map_retire(&polled->map))
         step->act = RESIZE_PUT_MAP;
     else
@@ -399,6 +429,7 @@ int resize_decide(struct status_poll *polled, struct client_resize *req, struct 
     if (err != 0) return err;
     for (unsigned i = 0; i < polled->map.nodes_count; i++)
         req->nodes_count += !polled->map.nodes[i].leaving;
+    revocation_plan(polled, req);
     req->plan.regions = resize_regions_of(&polled->map);
     req->begun = !fresh;
     if (fresh) return change_begin(polled, req, step);

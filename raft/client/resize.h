@@ -4,8 +4,8 @@
  * A single update of the cluster map records the request and the planned placement of all replicas
  * (raft/client/spread.h). The nodes then carry out the plan on their own (raft/wire/placement.h).
  * New nodes are sent the map after that update. Nodes to be removed are marked as leaving, and a
- * second update deletes them once they have no replicas. The plan also creates and dissolves node
- * groups as needed (raft/client/layout.h).
+ * second update deletes them, and revokes their certificates, once they have no replicas. The plan
+ * also creates and dissolves node groups as needed (raft/client/layout.h).
  *
  * Each call to client_resize performs one step, so repeat it until req->over is set. All progress
  * is stored in the cluster, so any client can resume a change. A change starts only if all other
@@ -66,6 +66,10 @@ struct client_resize {
     unsigned done_count;  /* The number of partitions whose replicas match the map exactly. */
     unsigned partitions_count;
     bool over;
+    /* For RESIZE_REMOVE: whether the nodes have certificates, and whether the removal revokes them.
+     * It cannot below DENYLIST_LEVEL, or if the list is full. */
+    bool has_certificates, revokes;
+    int64_t now_ms; /* Private: the wall clock time of this step. */
     /* Called after each step. On failure, `why` describes the error. On success, it may say what
      * the change is waiting for. `why` is valid only during the call. These errors need an
      * operator: ERR_INVAL (too few or too many nodes), ERR_NOT_FOUND (no such node), ERR_EXISTS

@@ -69,6 +69,14 @@ const char *link_conn_impostor(const struct link_conn *c, uint8_t node,
     return text;
 }
 
+bool link_conn_is_revoked(const struct link_conn *c)
+{
+    const struct links_handlers *handlers = &c->links->handlers;
+    const X509 *x509;
+    return handlers->is_revoked != NULL && env_conn_certificate(c->links->env, c->conn, &x509) &&
+           x509 != NULL && handlers->is_revoked(handlers->arg, x509);
+}
+
 void link_conn_say_map(struct link_conn *c)
 {
     const struct links_handlers *handlers = &c->links->handlers;
@@ -371,6 +379,17 @@ void links_set_peers(struct links *links, const struct links_peer *peers, unsign
         }
     }
     links->level_checked = level;
+}
+
+void links_drop_revoked(struct links *links)
+{
+    for (struct link_conn *c = links->conns; c != NULL; c = c->next) {
+        /* The others are checked when they greet. */
+        bool greeted = c->out != NULL ? c->out->state >= OUT_GREETED
+                                      : c->caller.state == CALLER_WAITING ||
+                                            c->caller.state == CALLER_BELIEVED;
+        if (!c->closing && greeted && link_conn_is_revoked(c)) link_conn_close(c);
+    }
 }
 
 void links_close(struct links *links, void (*closed)(void *arg), void *arg)

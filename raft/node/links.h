@@ -89,6 +89,8 @@ struct links_handlers {
     bool (*votes)(void *arg, uint8_t node);
     /* A peer relays a client. True: the handler took conn, with env_conn_accept. May be NULL. */
     bool (*relayed)(void *arg, struct env_conn *conn, const struct link_relay *relay);
+    /* Whether a peer's certificate was revoked. May be NULL. */
+    bool (*is_revoked)(void *arg, const struct x509_st *x509);
     void *arg;
 };
 
@@ -118,6 +120,8 @@ void links_tick(struct links *links); /* Reconnects, time-outs, and the items th
 void links_set_durable(struct links *links, batch_t durable);
 /* The peers from now on, at most NODES_MAX; copied. Also after the level has risen. */
 void links_set_peers(struct links *links, const struct links_peer *peers, unsigned count);
+/* Close the connections whose certificates have been revoked since they were opened. */
+void links_drop_revoked(struct links *links);
 
 /* Close everything, free links, then call closed(arg) on a later turn. No handler runs any more. */
 void links_close(struct links *links, void (*closed)(void *arg), void *arg);

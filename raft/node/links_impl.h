@@ -204,6 +204,8 @@ MUST_CHECK int link_conn_feed(struct link_conn *c, struct slice bytes, size_t bo
  */
 const char *link_conn_impostor(const struct link_conn *c, uint8_t node,
                                char text[LINK_REASON_BYTES_MAX]);
+/* Whether the peer's certificate was revoked. The peer must have sent something. */
+bool link_conn_is_revoked(const struct link_conn *c);
 void link_conn_say_map(struct link_conn *c); /* A frame with our cluster map. */
 void link_conn_close(struct link_conn *c);   /* What it receives is dropped; closed() follows. */
 void link_conn_closed(struct env_conn *conn, void *arg, int err); /* Every connection's closed(). */

@@ -287,6 +287,11 @@ static int in_hello(struct link_conn *c, struct slice body)
     }
     if (in_superseded(c, &hello) || in_replaced(c, &hello)) return ERR_FOREIGN;
     if (in_stranger(c, &hello)) return 0;
+    /* This comes last, so that a node that was replaced or removed still learns of it. */
+    if (link_conn_is_revoked(c)) {
+        in_refuse(c, "the certificate of the connecting node was revoked");
+        return ERR_FOREIGN;
+    }
     struct link_peer *peer = link_peer_find(links, node_of(hello.from));
     if (peer != NULL && hello.cluster == links->self.cluster) {
         link_out_there(links, peer);
@@ -344,8 +349,8 @@ static int in_relay(struct link_conn *c, struct slice body)
     char text[LINK_REASON_BYTES_MAX];
     int err = link_relay_decode(body, &relay);
     if (err != 0) return err;
-    if (link_conn_impostor(c, node_of(relay.from), text) != NULL || !in_may_relay(links, &relay) ||
-        links->handlers.relayed == NULL ||
+    if (link_conn_impostor(c, node_of(relay.from), text) != NULL || link_conn_is_revoked(c) ||
+        !in_may_relay(links, &relay) || links->handlers.relayed == NULL ||
         !links->handlers.relayed(links->handlers.arg, c->conn, &relay)) {
         links->accepting.refused_count++;
         return ERR_FOREIGN;
@@ -454,7 +459,8 @@ static int in_frame(void *arg, uint8_t kind, struct slice body)
             return kind == LINK_ITEMS ? in_items(c, body) : ERR_CORRUPT;
         case CALLER_STRANGER:
             if (kind != LINK_MAP) return ERR_CORRUPT;
-            c->links->handlers.map_heard(c->links->handlers.arg, body);
+            if (!link_conn_is_revoked(c))
+                c->links->handlers.map_heard(c->links->handlers.arg, body);
             return ERR_FOREIGN;
         default:
             return ERR_CORRUPT;

@@ -236,6 +236,12 @@ static int out_frame(void *arg, uint8_t kind, struct slice body)
 {
     struct link_conn *c = arg;
     if (c->closing) return ERR_CLOSED;
+    if (c->out->state < OUT_GREETED && link_conn_is_revoked(c)) {
+        c->out->backoff_ms = LINK_BACKOFF_MS_MAX;
+        out_log_refusal(c->links, c->out->peer, "not connected to",
+                        slice_str("its certificate was revoked"));
+        return ERR_FOREIGN;
+    }
     link_send_answered(&c->out->sending);
     switch (kind) {
         case LINK_WELCOME:

@@ -101,6 +101,7 @@ static int clients_open(struct node *node, char *why, size_t why_bytes)
                                   .raises_level = map_is_level_raise,
                                   .time_ms = node_clock_now,
                                   .relay = serve_wants_relay,
+                                  .is_revoked = map_refuses_client,
                                   .diag = node->diag,
                                   .arg = node};
     int err = serve_create(node->env, &config, &node->serve);

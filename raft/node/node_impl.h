@@ -219,6 +219,10 @@ void map_send(struct node *node, uint64_t to);     /* Send the whole map. */
 void map_replaced(struct node *node, uint64_t by); /* Raft id `by` is us now. */
 /* True when our folder is of an incarnation that was replaced or removed; why says so. */
 bool map_is_past(const struct node *node, char *why, size_t why_bytes);
+/* Whether the newest known map revokes this certificate. A client is also refused if it has the
+ * certificate of a node that is not in the map, which may have left before level 15. */
+bool map_refuses_peer(void *node, const X509 *x509);
+bool map_refuses_client(void *node, const X509 *x509);
 /* For clients and for links: as our map has them. */
 struct wire_map map_for_clients(const struct identity *map);
 unsigned map_peers(const struct node *node, const struct identity *map,

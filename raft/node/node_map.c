@@ -54,6 +54,28 @@ unsigned map_peers(const struct node *node, const struct identity *map,
     return count;
 }
 
+/* ---- revoked certificates ---- */
+
+/* A revocation applies before its map is saved, because the disk may be full. */
+static const struct identity *newest_map(const struct node *node)
+{
+    return node->map.heard.version > node->identity.version ? &node->map.heard : &node->identity;
+}
+
+bool map_refuses_peer(void *node, const X509 *x509)
+{
+    return denylist_covers(&newest_map(node)->revoked, denylist_entry_of(x509));
+}
+
+bool map_refuses_client(void *node, const X509 *x509)
+{
+    const struct identity *map = newest_map(node);
+    unsigned number;
+    bool removed = cert_role(x509, &number) == CERT_NODE && map->nodes_count > 0 &&
+                   identity_find(map, (uint8_t)number) == NULL;
+    return removed || map_refuses_peer(node, x509);
+}
+
 /* ---- a newer map ---- */
 
 bool map_is_past(const struct node *node, char *why, size_t why_bytes)
@@ -64,7 +86,9 @@ bool map_is_past(const struct node *node, char *why, size_t why_bytes)
     if (self == NULL)
         snprintf(why, why_bytes,
                  "%s: node %u was removed from the cluster, so this directory can no longer be "
-                 "used: delete it; the machine can be added again with an empty directory",
+                 "used. Its data and this machine's keys stay until you delete them: do that once "
+                 "the cluster is healthy and backed up. The machine can be added again with an "
+                 "empty directory and a new certificate",
                  node->dir, (unsigned)map->node);
     else
         snprintf(
@@ -276,11 +300,24 @@ void map_abandon(struct node *node)
     jobs_abandon(&node->map.saving);
 }
 
+/* Take note of a newer map, and close the connections that it refuses. Checking them all is slow,
+ * so skip that for the frequent maps that only move replicas. */
+static void map_note(struct node *node, const struct identity *map)
+{
+    const struct identity *old = newest_map(node);
+    bool revokes = memcmp(&map->revoked, &old->revoked, sizeof(map->revoked)) != 0;
+    for (unsigned i = 0; i < old->nodes_count; i++)
+        revokes |= identity_find(map, old->nodes[i].number) == NULL;
+    node->map.heard = *map;
+    if (revokes && node->serve != NULL) serve_drop_revoked(node->serve);
+    if (revokes && node->member.links != NULL) links_drop_revoked(node->member.links);
+}
+
 static void map_hear(struct node *node, const struct identity *map)
 {
     if (map->version <= node->identity.version || map->version <= node->map.heard.version) return;
     if (identity_follows(map, &node->identity))
-        node->map.heard = *map;
+        map_note(node, map);
     else
         diag_error(
             node->diag, "node",

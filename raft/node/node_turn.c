@@ -363,6 +363,7 @@ struct links_handlers node_links_handlers(struct node *node)
                                    .map_put = links_want_map,
                                    .map_heard = links_heard_map,
                                    .votes = links_want_votes,
+                                   .is_revoked = map_refuses_peer,
                                    .arg = node};
 }
 

@@ -171,6 +171,30 @@ static void say_welcome(struct serve_conn *c)
     if (c->state == CONN_OPEN) say_leaders(c, NULL);
 }
 
+/* For a relayed client, this checks the relaying node, which in turn checks the client. */
+static int refuse_if_revoked(struct serve_conn *c)
+{
+    struct serve *serve = c->serve;
+    const X509 *x509;
+    char holder[CERT_TEXT_BYTES];
+    if (serve->config.is_revoked == NULL || !env_conn_certificate(serve->env, c->conn, &x509) ||
+        x509 == NULL || !serve->config.is_revoked(serve->config.arg, x509))
+        return 0;
+    cert_text(x509, holder);
+    diag_write(serve->config.diag, warning_level(serve), "serve",
+               "refused a revoked certificate holder=\"%s\" peer=%s", holder,
+               env_conn_peer(serve->env, c->conn));
+    return c->state == CONN_RELAY ? serve_conn_close(c, ERR_CERT)
+                                  : serve_refuse(c, ERR_CERT, "the certificate was revoked");
+}
+
+void serve_drop_revoked(struct serve *serve)
+{
+    /* A connection without a role may still be in its handshake, and is checked after that. */
+    for (struct serve_conn *c = serve->conns; c != NULL; c = c->next)
+        if (c->role != CERT_NONE && c->state != CONN_CLOSED) (void)refuse_if_revoked(c);
+}
+
 /* 0, or why it is refused. */
 static int take_role(struct serve_conn *c)
 {
@@ -183,7 +207,7 @@ static int take_role(struct serve_conn *c)
                             "the client does not use TLS, which cluster-tls requires");
     c->role = cert_role(x509, &node);
     return c->role != CERT_NONE
-               ? 0
+               ? refuse_if_revoked(c)
                : serve_refuse(c, ERR_ROLE, "the client's certificate has no cluster role");
 }
 

@@ -45,6 +45,8 @@ struct serve_config {
     int64_t (*time_ms)(void *arg);
     /* A client wants to be relayed to node relay->to: as links_relay. May be NULL. */
     bool (*relay)(void *arg, struct link_relay *relay, struct env_address *address);
+    /* Whether a client with this certificate must be refused. May be NULL. */
+    bool (*is_revoked)(void *arg, const struct x509_st *x509);
     void *arg;         /* Of all of them. */
     struct diag *diag; /* Borrowed; may be NULL. */
 };
@@ -65,6 +67,9 @@ void serve_set_supersedes(struct serve *serve, const struct supersedes *list);
 void serve_add_part(struct serve *serve, struct part *part);
 /* Nodes or addresses changed; map (copied) has a higher version. Clients are told. */
 void serve_map_changed(struct serve *serve, const struct wire_map *map);
+
+/* Close the connections whose certificates have been revoked since they were opened. */
+void serve_drop_revoked(struct serve *serve);
 
 /* Serves a client that a peer relays. False: conn is still the caller's. relay: borrowed. */
 MUST_CHECK bool serve_adopt(struct serve *serve, struct env_conn *conn,

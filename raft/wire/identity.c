@@ -234,7 +234,7 @@ static int parse_object(const json_t *object, struct identity *out, char *why, s
     static const char *const known[] = {"cluster",       "level",        "version", "partitions",
                                         "nodes",         "incarnation",  "formed",  "node",
                                         "retired",       "replicas",     "placed",  "lead",
-                                        "round_trip_ms", "upgrade_from", NULL};
+                                        "round_trip_ms", "upgrade_from", "revoked", NULL};
     json_int_t parts, retired = 0;
     if (!json_is_object(object)) return say(why, why_bytes, "map: expected a JSON object");
     if (!parse_hex(object, "cluster", &out->cluster))
@@ -253,6 +253,8 @@ static int parse_object(const json_t *object, struct identity *out, char *why, s
     out->formed = json_is_true(json_object_get(object, "formed"));
     if (!parse_others(object, known, out->others))
         return say(why, why_bytes, "map: too much data in unknown fields");
+    if (!denylist_parse(json_object_get(object, "revoked"), &out->revoked))
+        return say(why, why_bytes, "map: revoked: expected up to 256 holders, each with a time");
     err = parse_regions(object, out, why, why_bytes);
     if (err == 0) err = parse_nodes(json_object_get(object, "nodes"), out, why, why_bytes);
     if (err != 0) return err;
@@ -441,6 +443,8 @@ static json_t *map_json(const struct identity *identity)
     if (identity->replicas_count != 0)
         json_object_set_new(object, "replicas", json_integer(identity->replicas_count));
     if (identity->placement.listed) json_object_set_new(object, "placed", placed_json(identity));
+    if (identity->revoked.count != 0)
+        json_object_set_new(object, "revoked", denylist_json(&identity->revoked));
     put_others(object, identity->others);
     return object;
 }

@@ -30,7 +30,7 @@
  *                     "folder": "16 hex digits", "leaving": true, "drained": true,
  *                     "group": 1}, ...],
  *          "retired": 1, "lead": ["eu", "us"], "round_trip_ms": 80, "replicas": 3,
- *          "placed": ["1 2 4.17", a row for each partition],
+ *          "placed": ["1 2 4.17", a row for each partition], "revoked": {"node 3": MS},
  *          "node": 1, "incarnation": 1, "formed": true}
  *         A map that has formed is for members alone: it tells them where the others are now.
  *         level, version and incarnation are 1 when they are left out; folder is required from the
@@ -43,6 +43,7 @@
 
 #include "log/base/limits.h"
 #include "log/env/env.h"
+#include "raft/wire/denylist.h"
 #include "raft/wire/placement.h"
 
 enum {
@@ -77,6 +78,7 @@ struct identity {
     unsigned round_trip_ms;  /* A lower bound for the measured round trip between nodes; 0: none. */
     unsigned replicas_count; /* That each partition is to have; 0: one on every node. */
     struct placement placement;         /* Its rows are there in every map that was parsed. */
+    struct denylist revoked;            /* The certificates that the nodes refuse. */
     char others[IDENTITY_OTHERS_BYTES]; /* A JSON object of the fields not known here; or "". */
     uint8_t node;                       /* Which of them this is. */
     uint32_t incarnation;               /* Of this folder, from 1. */

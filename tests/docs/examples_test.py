@@ -78,7 +78,8 @@ class Examples(unittest.TestCase):
         (ETC / "shop.secret").write_text("s" * 64)
         self.check("authentication", ("parley invite", "parley user", "parley org", "parley sso", "parley token"))
         self.check("notifications", ("parley org", "parley doctor webpush"))
-        self.check("security", ("parley org", "parley cert list", "parley audit --user", "parley retention"))
+        self.check("security", ("parley org", "parley cert list", "parley cert revoke", "parley audit --user",
+                                "parley retention"))
         write_slack_export()
         for page in "admin-console", "import-and-export", "user-groups", "upgrading":
             self.check(page)

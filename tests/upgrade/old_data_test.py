@@ -72,6 +72,7 @@ class Archive:
             self.assertEqual(request("/readyz")[0], 503)
         else:
             self.assert_chats("at the end")
+            self.parley("cert", "revoke", "operator", "ben").want("old nodes would ignore it", 1, "cluster upgrade")
         self.raise_level()
         until(lambda: request("/readyz")[0] == 200, "the front-end is ready")
         self.assert_chats("at the end")

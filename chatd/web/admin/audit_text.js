@@ -166,6 +166,7 @@ const WORDS = new Map([
     ['server.change', ({ how }) => t('Changed the server setup: {how}', { how })],
     ['cluster.add', ({ on }) => t('Added {on} to the cluster', { on })],
     ['cluster.remove', ({ on }) => t('Removed {on} from the cluster', { on })],
+    ['cert.revoke', ({ on }) => t('Revoked the certificates of {on}', { on })],
     ['cluster.drain', ({ on }) => t('Moved all partitions off {on}', { on })],
     ['cluster.undrain', ({ on }) => t('Moved partitions back onto {on}', { on })],
     ['cluster.replicas', ({ on }) => t('Set the number of replicas: {on}', { on })],

@@ -1390,6 +1390,7 @@ export default {
     'Review the warning in the encrypted chat first.': 'راجع التحذير في المحادثة المشفّرة أولًا.',
     'Revoke': 'إلغاء الدعوة',
     'Revoked an invitation': 'ألغى دعوة',
+    'Revoked the certificates of {on}': 'ألغى شهادات {on}',
     'Ringing…': 'جارٍ الرنين…',
     'Role': 'الدور',
     'Role: {role}': 'الدور: {role}',

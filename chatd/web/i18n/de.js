@@ -1309,6 +1309,7 @@ export default {
         'Sieh dir zuerst die Warnung im verschlüsselten Chat an.',
     'Revoke': 'Widerrufen',
     'Revoked an invitation': 'Hat eine Einladung widerrufen',
+    'Revoked the certificates of {on}': 'Hat die Zertifikate von {on} widerrufen',
     'Ringing…': 'Es klingelt…',
     'Role': 'Rolle',
     'Role: {role}': 'Rolle: {role}',

@@ -1292,6 +1292,7 @@ export default {
         'Revisa primero la advertencia del chat cifrado.',
     'Revoke': 'Revocar',
     'Revoked an invitation': 'Revocó una invitación',
+    'Revoked the certificates of {on}': 'Revocó los certificados de {on}',
     'Ringing…': 'Llamando…',
     'Role': 'Rol',
     'Role: {role}': 'Rol: {role}',

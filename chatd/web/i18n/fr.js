@@ -1322,6 +1322,7 @@ export default {
         'Consultez d’abord l’avertissement dans la conversation chiffrée.',
     'Revoke': 'Révoquer',
     'Revoked an invitation': 'A révoqué une invitation',
+    'Revoked the certificates of {on}': 'A révoqué les certificats de {on}',
     'Ringing…': 'Appel en cours…',
     'Role': 'Rôle',
     'Role: {role}': 'Rôle\u00a0: {role}',

@@ -1273,6 +1273,7 @@ export default {
         '先に暗号化チャットの警告を確認してください。',
     'Revoke': '取り消す',
     'Revoked an invitation': '招待を取り消しました',
+    'Revoked the certificates of {on}': '{on}の証明書を失効させました',
     'Ringing…': '呼び出し中…',
     'Role': '役割',
     'Role: {role}': '役割：{role}',

@@ -4,4 +4,4 @@ parley_test(authority_test process parley_raft
   authority_test.c)
 add_dependencies(authority_test parley)
 target_compile_definitions(authority_test PRIVATE PARLEY_PROGRAMS="${CMAKE_BINARY_DIR}")
-kit_tests(certs_test encrypt_test renew_test)
+kit_tests(certs_test encrypt_test renew_test revoke_test)

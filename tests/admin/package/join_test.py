@@ -174,6 +174,8 @@ def check_replacement(first, second, third):
     new.wait_for_backups()
     first.boot()
     until(first.has_retired)
+    first.run("parley chat list", 3)
+    expect(new.run("parley cert list --revoked"), "node 1", "front-end chat1", "operator operator1")
 
     step("it can join as a new machine, and be removed")
     token = token_from(new)
@@ -183,6 +185,7 @@ def check_replacement(first, second, third):
     first.run("test -e /var/lib/parley.old-*/identity -a -e /etc/parley.old-*/data.key")
     new.run("parley cluster remove 4")
     until(first.has_retired)
+    expect(new.run("parley cert list --revoked"), "node 4", "front-end chat4", "operator operator4")
     return new
 
 

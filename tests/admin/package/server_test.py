@@ -13,7 +13,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from kit import BUILD, WORK, StrictS3, at, helper, main, run
+from kit import BUILD, WORK, Cluster, StrictS3, at, helper, main, run, write_settings
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "admin/package/server"))
 os.environ["PATH"] = f"{BUILD}:{os.environ['PATH']}"
@@ -479,6 +479,35 @@ class Server(unittest.TestCase):
         server.renew_internal_certificates()
         (server.ETC / "viewer.pem").write_text(damaged)
         self.assertRaisesRegex(server.Failure, "viewer.pem", server.renew_internal_certificates)
+
+    def test_a_removed_machine_loses_its_certificates_and_still_learns_of_it(self):
+        server, cluster = self.server, self.enterContext(Cluster())
+        server.AUTHORITY.mkdir()
+        server.run("parley", "ca", "init", "--dir", server.AUTHORITY)
+        shutil.copy(server.AUTHORITY / "ca.pem", server.TRUSTED)
+        server.write = lambda path, text, **_: path.write_text(text)
+        server.RELOAD_PENDING.parent.mkdir(parents=True, exist_ok=True)
+        server.CONFIG_KEY.write_text("k" * 64)
+        first = self.work / "first"
+        (server.ETC / "operator.pem").write_text(server.issue("operator", ["--role", "operator"]))  # As in 0.5.
+        for number in 1, 2:
+            server.save({"machine": str(number), "id": f"id{number}"})
+            server.renew_internal_certificates()
+            if number == 1:
+                shutil.copytree(server.ETC, first)
+        for folder in first, server.ETC:
+            write_settings(folder / "parley.ini", nodes=at(9), cluster_cert=folder / "operator.pem",
+                           cluster_ca=server.TRUSTED)
+        cluster.node(9, node=1, cluster_cert=first / "node1.pem", cluster_ca=server.TRUSTED)
+        staying, removed = server.Cluster(first), server.Cluster()
+        server.run(*staying.command, "cluster", "init", "--nodes", at(9), "--single-node", "--partitions", "1")
+        staying.update("machines", lambda machines: machines.update(members={"1": {"id": "id1"}}))
+        self.assertTrue(removed.get("machines"))
+
+        server.revoke_certificates(staying, 2, node_too=True)
+        for name in "node2", "chat2", "operator":
+            run(*staying.command, "status", "--cluster-cert", server.ETC / f"{name}.pem").want(name, 3, "revoked")
+        self.assertEqual(list(server.read_machines(removed)["members"]), ["1"])
 
     def test_a_refused_recovery_puts_the_data_back(self):
         server, real = self.server, self.server.attempt

@@ -22,7 +22,7 @@ from .floating import ADDRESS_UNIT, ELECTION_SECONDS, GROUPS, hold_floating_addr
 from .https import is_due, manages_https
 from .join import MACHINES_MAX, TOO_FEW_MACHINES
 from .members import (AGENT_UNIT, drop_removed_machines, forget_machine, is_confirmed, is_listed,
-                      list_at_floating_address, record_address, stop_machine)
+                      list_at_floating_address, read_machines, record_address, stop_machine)
 from .network import is_own_address, probe_port
 from .paths import BACKUP_LOGIN
 from .sharing import apply_settings, follow_backups, has_other_repository, install_options
@@ -58,12 +58,12 @@ class Agent:
         cluster = self.cluster
         machines = list_at_floating_address()
         if not machines or is_listed(machines):
-            machines = cluster.get("machines")
+            machines = read_machines(cluster)
         if not machines:
             raise Failure("the cluster has no list of machines; run `parley-server setup` again")
         if not is_listed(machines):
-            print("This machine was replaced or removed, so its services are stopped. Its data stays. To add it "
-                  "again, run `parley-server join --reset`.")
+            print("This machine was replaced or removed, so its services are stopped. It keeps its data and the "
+                  "cluster's keys until you erase its disks. To add it again, run `parley-server join --reset`.")
             save({"retired": "yes"})
             if str(own_number()) not in machines["members"]:
                 with self.step():

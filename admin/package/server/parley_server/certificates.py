@@ -1,19 +1,57 @@
-"""Issues and renews the certificates that secure the traffic within the cluster."""
+"""Issues, renews and revokes the certificates that secure the traffic within the cluster."""
 import re
 import shutil
 import ssl
 import subprocess
+import time
 from pathlib import Path
 
+from .cluster import Cluster
 from .files import own_number, read, scratch_folder, write
 from .paths import AUTHORITY, ETC, RELOAD_PENDING, TRUSTED, WEB_CERTIFICATE
 from .system import Failure, attempt, run
+
+REVOKE_TRIES = 5
 
 
 def certificates_of(machine: int) -> dict[str, list[str]]:
     """Return the names of a machine's internal certificates, with the options that issue each."""
     return {f"node{machine}": ["--role", "node", "--node", str(machine)], f"chat{machine}": ["--role", "front-end"],
             "operator": ["--role", "operator"]}
+
+
+def holder_name(file: str, machine: int) -> str:
+    """Each machine's operator.pem has its own name, so that it can be revoked without the others."""
+    return f"operator{machine}" if file == "operator" else file
+
+
+def discard_certificates(folder: Path, machine: int) -> None:
+    """They may have been revoked. The next renewal issues new ones."""
+    for name in certificates_of(machine):
+        (folder / f"{name}.pem").unlink(missing_ok=True)
+
+
+def revoke_certificates(cluster: Cluster, machine: int, *, node_too: bool) -> None:
+    """Revoke all that were issued to this machine so far."""
+    holders = [("front-end", f"chat{machine}"), ("operator", holder_name("operator", machine))]
+    for holder in [("node", str(machine)), *holders] if node_too else holders:
+        for tries_left in reversed(range(REVOKE_TRIES)):
+            done = attempt(*cluster.command, "cert", "revoke", *holder)
+            if done.returncode == 0:
+                break
+            # These must not keep a machine from being replaced or removed.
+            if "higher cluster level" in done.stderr or "is full" in done.stderr:
+                print(f"Warning: {' '.join(holder)} keeps its certificate: {done.stderr.strip()}")
+                break
+            if tries_left == 0:
+                raise Failure(f"cannot revoke the certificate of {' '.join(holder)}: {done.stderr.strip()}")
+            time.sleep(2)  # Another agent may be doing the same, or the node may only just have stopped.
+
+
+def has_other_name(path: Path, name: str) -> bool:
+    """Whether operator.pem is from version 0.5, which gave all machines the same name, or from another machine."""
+    found = re.search(r": operator (operator\d*),", attempt("parley", "cert", "show", path).stdout)
+    return found is not None and found[1] != name
 
 
 def lifetime(certificate: str, host: str = "") -> tuple[int, int]:
@@ -58,9 +96,9 @@ def renew_internal_certificates() -> None:
     if f"{AUTHORITY}/" not in renewed.stderr:
         # Replace what cannot be renewed because it is missing, damaged or from a former authority.
         for name, options in certificates_of(own_number()).items():
-            path = ETC / f"{name}.pem"
-            if not path.exists() or str(path) in renewed.stderr:
-                text = issue(name, options)
+            path, holder = ETC / f"{name}.pem", holder_name(name, own_number())
+            if not path.exists() or str(path) in renewed.stderr or name == "operator" and has_other_name(path, holder):
+                text = issue(holder, options)
                 RELOAD_PENDING.touch()
                 write(path, text, for_daemons=name != "operator")
         if renewed.returncode != 0:

@@ -4,7 +4,7 @@ import shlex
 import shutil
 from pathlib import Path
 
-from .certificates import certificates_of, issue
+from .certificates import certificates_of, holder_name, issue
 from .cluster import Cluster
 from .files import change, own_number, read, require_setup, saved, values, write
 from .network import is_own_address, with_port
@@ -27,7 +27,8 @@ def prepare_machines(machines: list[str], folder: Path) -> None:
     for machine in 2, 3:
         write(draft / f"{machine}/ca.pem", read(ETC / "ca.pem"))
         for name, role in certificates_of(machine).items():
-            write(draft / f"{machine}/{name}.pem", issue(name, [*role, "--days", str(OTHER_MACHINES_DAYS)]))
+            write(draft / f"{machine}/{name}.pem",
+                  issue(holder_name(name, machine), [*role, "--days", str(OTHER_MACHINES_DAYS)]))
     draft.rename(folder)
 
 

@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 
 from .backups import set_local_backups_aside
-from .certificates import issue, public_key, renew_internal_certificates
+from .certificates import discard_certificates, issue, public_key, renew_internal_certificates, revoke_certificates
 from .cluster import Cluster, Document, Status, has_agent, set_nodes
 from .files import (change, content, old_name, own_number, save, saved, scratch_folder, set_aside, value, write,
                     write_content)
@@ -142,12 +142,16 @@ def redeem(token: Token, options: argparse.Namespace, folder: Path) -> None:
     number = next(int(number) for number in members if members[number]["id"] == machine_id)
     if not existing and (ETC / "logd.ini").exists():
         stop_machine()
+    if not existing and members[str(number)]["joining"] == "replace":
+        revoke_certificates(cluster, number, node_too=True)
     if not existing and options.reset:
         shutil.rmtree(CACHE / "search", ignore_errors=True)  # It is encrypted with the old data key.
         set_local_backups_aside()
         for old in DATA, ETC:
             if old.exists() and any(old.iterdir()):
                 set_aside(old, old_name(old))
+    if not existing:
+        discard_certificates(ETC, number)
     install_keys(grant, number, address)
     set_nodes(status.nodes.values())
     change(ETC / "chatd.ini", {name: setting for name, setting in https_settings().items() if name in https})

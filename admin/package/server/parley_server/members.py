@@ -7,6 +7,7 @@ import secrets
 import time
 
 from .backups import BACKUP_UNIT
+from .certificates import issue, revoke_certificates
 from .cluster import Cluster, Document, Status
 from .files import own_client, own_number, save, saved, scratch_folder, write
 from .floating import hold_floating_address
@@ -97,6 +98,19 @@ def is_listed(machines: Document) -> bool:
     return bool(machines["members"].get(str(own_number()), {}).get("id") == saved("id"))
 
 
+def read_machines(cluster: Cluster) -> Document:
+    """A machine that was replaced or removed must still learn of that, although its certificates are revoked."""
+    try:
+        return cluster.get("machines")
+    except Failure:
+        with contextlib.suppress(Failure), scratch_folder("viewer") as folder:
+            write(folder / "viewer.pem", issue("agent", ["--role", "viewer", "--days", "1"]))
+            machines = dict(cluster.vault("get", "machines", "--cluster-cert", str(folder / "viewer.pem"))["content"])
+            if machines and not is_listed(machines):
+                return machines
+        raise
+
+
 def list_at_floating_address() -> Document:
     """Return the machines of the cluster that holds the address, if its node listens there and has this one's keys.
 
@@ -123,10 +137,11 @@ def drop_removed_machines(cluster: Cluster, machines: Document, status: Status, 
     if 2 * len(status.up) <= len(status.nodes):
         return  # A minority may have an outdated map.
     for number, machine in machines["members"].items():
-        if int(number) in status.nodes:
+        if int(number) in status.nodes or int(number) == own_number():  # No machine can revoke its own certificates.
             continue
         if (not machine["joining"] and is_confirmed(machines, status)
                 or silent_too and probe_port(without_port(machine["client"]), 7001) != "open"):
+            revoke_certificates(cluster, int(number), node_too=bool(machine["joining"]))
             forget_machine(cluster, number)
             cluster.update("machines",
                            lambda latest: latest["members"].get(number) == machine and latest["members"].pop(number))

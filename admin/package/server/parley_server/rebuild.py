@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from .backups import BACKUP_UNIT, bucket_options, recovery_members, repository_place
-from .certificates import certificates_of, renew_internal_certificates
+from .certificates import discard_certificates, renew_internal_certificates
 from .cluster import Cluster, LOCAL_NODE, set_nodes
 from .files import (SETTINGS_HEADER, change, content, old_name, save, saved, set_aside, value, values, write,
                     write_content)
@@ -45,6 +45,7 @@ def make_standalone(folder: Path) -> None:
     for name in "chatd.ini", "parley.ini":
         change(folder / name, {"nodes": [LOCAL_NODE]})
     set_identity(folder, 1, "127.0.0.1")
+    discard_certificates(folder, 1)
 
 
 def check_cluster_is_lost(folder: Path) -> None:
@@ -72,8 +73,8 @@ def restore_settings(source: list[str], place: str, backup_dir: str | None = Non
         check_cluster_is_lost(draft)
         if not (draft / SETTINGS.name).exists():
             # It was installed step by step, so the backup lacks the authority's key.
-            for name in TRUSTED.name, *(f"{name}.pem" for name in certificates_of(1)):
-                (draft / name).unlink(missing_ok=True)
+            (draft / TRUSTED.name).unlink(missing_ok=True)
+            discard_certificates(draft, 1)
             shutil.rmtree(draft / AUTHORITY.name, ignore_errors=True)
             change(draft / "logd.ini", {"dir": [str(DATA)], "client": []})
             write(draft / SETTINGS.name, SETTINGS_HEADER)
