@@ -161,12 +161,12 @@ test('an administrator adds the group to a channel, and removes it', async () =>
     await dialog.getByRole('button', { name: 'Add' }).press('Enter');
     const remove = dialog.getByRole('button', { name: /Remove.*@oncall/ });
     await remove.waitFor();
-    await has(page, 'cleo joined through @oncall');
+    await page.locator('.thread').getByText('cleo joined through @oncall').waitFor();
     await page.locator('.member', { hasText: 'cleo' }).getByText('@oncall').waitFor();
     await check('channel-groups');
     await remove.press('Enter');
     await press('Remove');
-    await has(page, 'cleo left with @oncall');
+    await page.locator('.thread').getByText('cleo left with @oncall').waitFor();
     await dialog.getByText('No user groups').waitFor();
     await page.keyboard.press('Escape');
 });
