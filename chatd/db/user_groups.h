@@ -3,9 +3,10 @@
  * A user group is stored in one attribute, and the members of a large one in a few more. One
  * transaction writes them all, so changes are atomic. It also records an intent for each of the
  * group's channels, whose members follow the group's (user_groups/channels.h). Deactivated users
- * stay in the list, and a mention skips them (chatd/messages/group_mentions.h). Thread: the task's;
- * results are in its memory. Errors: those of db.h. Format: log/FORMAT.md. Tests: usergroups_test.
- */
+ * stay in the list, and a mention skips them (chatd/messages/group_mentions.h).
+ *
+ * Thread: the task's; results are in its memory. Errors: those of db.h. Format: log/FORMAT.md.
+ * Tests: usergroups_test. */
 #ifndef CHATD_DB_USER_GROUPS_H_
 #define CHATD_DB_USER_GROUPS_H_
 

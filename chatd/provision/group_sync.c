@@ -6,12 +6,9 @@
 #include "chatd/db/user_groups/edit.h"
 #include "log/base/bytes.h"
 
-/* What the directory says about a stored member. */
-enum fate : uint8_t { FATE_LEFT, FATE_STAYS, FATE_MISSING };
-
 struct linked_group {
     struct user_group stored; /* Its users are sorted. */
-    enum fate *fates;         /* Indexed like stored.users. */
+    bool *stays;              /* Indexed like stored.users. */
     struct slice *newcomers;  /* The first USER_GROUP_MEMBERS_MAX of them. */
     size_t newcomers_count;
 };
@@ -33,7 +30,7 @@ int group_sync_begin(struct task *task, struct group_sync *sync, struct ldap_req
         if (group.dn.len == 0) continue;
         qsort(group.users, group.users_count, sizeof(*group.users), compare_users);
         sync->linked[request->groups_count] = (struct linked_group){
-            group, task_alloc(task, (group.users_count + 1) * sizeof(enum fate)),
+            group, task_alloc(task, (group.users_count + 1) * sizeof(bool)),
             .newcomers = task_alloc(task, USER_GROUP_MEMBERS_MAX * sizeof(struct slice))};
         request->groups[request->groups_count++] =
             (struct ldap_group){.dn = task_copy(task, group.dn).data, .members = task_buf(task)};
@@ -50,7 +47,7 @@ void group_sync_add(struct task *task, struct group_sync *sync, const struct lda
         const struct slice *member = bsearch(&user, group->stored.users, group->stored.users_count,
                                              sizeof(user), compare_users);
         if (member != NULL)
-            group->fates[member - group->stored.users] = person != NULL ? FATE_STAYS : FATE_MISSING;
+            group->stays[member - group->stored.users] = true;
         else if (person != NULL && group->newcomers_count++ < USER_GROUP_MEMBERS_MAX)
             group->newcomers[group->newcomers_count - 1] = task_copy(task, user);
     }
@@ -58,15 +55,14 @@ void group_sync_add(struct task *task, struct group_sync *sync, const struct lda
 
 /* Members come before newcomers, so that nobody loses their channels because a group is too large.
  * Returns whether the members have changed. */
-static bool plan_members(struct task *task, const struct linked_group *linked, bool keep_missing,
+static bool plan_members(struct task *task, const struct linked_group *linked,
                          struct user_group *group)
 {
     size_t added = 0;
     group->users = task_alloc(task, USER_GROUP_MEMBERS_MAX * sizeof(*group->users));
     group->users_count = 0;
     for (unsigned i = 0; i < linked->stored.users_count; i++)
-        if (linked->fates[i] == FATE_STAYS || (linked->fates[i] == FATE_MISSING && keep_missing))
-            group->users[group->users_count++] = linked->stored.users[i];
+        if (linked->stays[i]) group->users[group->users_count++] = linked->stored.users[i];
     while (added < linked->newcomers_count && group->users_count < USER_GROUP_MEMBERS_MAX)
         group->users[group->users_count++] = linked->newcomers[added++];
     qsort(group->users, group->users_count, sizeof(*group->users), compare_users);
@@ -76,13 +72,13 @@ static bool plan_members(struct task *task, const struct linked_group *linked, b
 }
 
 void group_sync_compare(struct task *task, struct group_sync *sync,
-                        const struct ldap_request *request, bool keep_missing)
+                        const struct ldap_request *request)
 {
     for (size_t i = 0; i < request->groups_count; i++) {
         const struct linked_group *linked = &sync->linked[i];
         struct user_group group = linked->stored;
         bool complete = request->groups[i].complete;
-        bool changed = complete && plan_members(task, linked, keep_missing, &group);
+        bool changed = complete && plan_members(task, linked, &group);
         group.sync = complete ? GROUP_SYNC_OK : GROUP_SYNC_FAILED;
         if (changed || group.sync != linked->stored.sync) sync->planned[sync->count++] = group;
     }

@@ -22,13 +22,12 @@ MUST_CHECK int group_sync_begin(struct task *task, struct group_sync *sync,
                                 struct ldap_request *request);
 /* Add `user` to the planned groups according to their LDAP memberships. `person` is the user's LDAP
  * entry, and `user` is copied. Call this for each active account once the LDAP response has
- * arrived, and with a NULL `person` for each account that is missing from the directory. */
+ * arrived, and with a NULL `person` for a missing person who is to keep their groups. */
 void group_sync_add(struct task *task, struct group_sync *sync, const struct ldap_request *request,
                     const struct ldap_person *person, struct slice user);
-/* Fill `planned` with the groups that change. With `keep_missing`, the members who are missing from
- * the directory stay. */
+/* Fill `planned` with the groups that change. */
 void group_sync_compare(struct task *task, struct group_sync *sync,
-                        const struct ldap_request *request, bool keep_missing);
+                        const struct ldap_request *request);
 /* Write and audit the planned groups. Afterwards `planned` holds only the groups that were written.
  * A group that was modified concurrently is skipped until the next sync. `source` is the
  * directory's name in the audit log. */

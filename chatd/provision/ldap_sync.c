@@ -158,7 +158,10 @@ static int compare(struct task *task, struct sync_run *run, const struct ldap_re
         if (i % COMPARE_ACCOUNTS == 0 && pause_or_cancel(task, run) != 0) return ERR_CANCELED;
         struct sync_step step = run->steps[i];
         plan_step(run, &step);
-        if (step.person == NULL || !step.account.off || (step.changes & CHANGE_ACTIVATE))
+        /* Leaving a channel can cost a role and the history, so a missing person keeps their groups
+         * until an earlier sync has deactivated them, and that needs no confirmation. */
+        if (!step.account.off || (step.changes & CHANGE_ACTIVATE) ||
+            (step.person == NULL && run->held))
             group_sync_add(task, &run->groups, everyone, step.person, slice_str(step.account.user));
         if (step.changes == 0) continue;
         run->steps[i] = run->steps[run->steps_count];
@@ -166,7 +169,7 @@ static int compare(struct task *task, struct sync_run *run, const struct ldap_re
     }
     if (run->steps_count > 0)
         qsort(run->steps, run->steps_count, sizeof(*run->steps), compare_steps);
-    group_sync_compare(task, &run->groups, everyone, run->held);
+    group_sync_compare(task, &run->groups, everyone);
     return 0;
 }
 

@@ -364,13 +364,17 @@ class OpenLdap(LdapCase):
         for name in missing:
             directory.set(name, employeeType="former")
         for _ in range(2):
-            self.failing_sync("confirm")
+            self.failing_sync("--force")
             expect_members(cara, *temps)
         self.sync("--force")
         expect_members(cara)
         directory.set("temp0", employeeType="staff")
         self.sync()
         expect_members(cara, temps[0])
+        directory.set("cara", employeeType="former")
+        for members in [cara, temps[0]], [temps[0]]:  # One search may have missed her.
+            self.sync()
+            expect_members(*members)
 
     def test_a_guest_is_promoted_only_on_request(self):
         directory = self.begin("anna", "ben", "cara")
