@@ -8,6 +8,7 @@
 
 #include "chatd/files/op_file.h"
 #include "chatd/files/transfer.h"
+#include "chatd/net/browser_cache.h"
 #include "chatd/proto/args.h"
 #include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
@@ -78,6 +79,7 @@ static bool read_new_id(struct slice answer, char out[FILE_ID_BYTES + 1])
 static void access_checked(struct internal_request *internal, const struct reply *reply)
 {
     struct transfer *transfer = CONTAINER_OF(internal, struct transfer, internal);
+    if (reply->status == 401 && transfer->by_cookie) request_clear_cache(transfer->request);
     if (reply->status != 200 ||
         (transfer->method == HTTP_POST && !read_new_id(reply->body, transfer->lease.id))) {
         request_json(transfer->request, reply->status, reply->after_ms, reply->body);
@@ -247,6 +249,7 @@ void files_request(struct worker *worker, struct request *request, const struct 
     if (rv == 0) {
         struct transfer *transfer = transfer_create(worker, request, asked);
         transfer->options.attachment = attach;
+        transfer->by_cookie = visitor->kind == CALLER_BROWSER;
         if (!new) memcpy(transfer->lease.id, id + 1, FILE_ID_BYTES);
         if (chat.len > 0 && chat.len <= CHAT_BYTES_MAX)
             memcpy(transfer->lease.chat, chat.data, chat.len);

@@ -11,14 +11,13 @@
 #include "chatd/files/transfer.h"
 #include "log/base/bytes.h"
 
-static const char CACHE[] = "private, max-age=86400, immutable"; /* A file never changes. */
+/* A file never changes, but its reader can lose access, so browsers revalidate it on each use. */
+static const char CACHE[] = "private, no-cache";
 
 enum {
     ETAG_BYTES = 2 * SHA_BYTES + 3,
     LINK_STABLE_MS = 5 * 60 * 1000,
-    /* A signed link's lifetime. It must exceed LINK_STABLE_MS plus the browser's five-minute
-     * cache. */
-    LINK_S = 15 * 60,
+    LINK_S = 15 * 60, /* A signed link's lifetime. It must exceed LINK_STABLE_MS. */
     LINK_MEDIA_S = 4 * 3600,
 };
 
@@ -118,12 +117,12 @@ static void redirect_to_bucket(struct transfer *transfer)
         s3->bucket,
         &(struct bucket_link){.method = "GET",
                               .object = file->data,
-                              .fields = {{"response-content-disposition", buf_bytes(&disposition)},
+                              .fields = {{"response-cache-control", slice_str(CACHE)},
+                                         {"response-content-disposition", buf_bytes(&disposition)},
                                          {"response-content-type", mime}},
                               .from_ms = env_wall_ms(s3->env) / LINK_STABLE_MS * LINK_STABLE_MS,
                               .life_s = is_media ? LINK_MEDIA_S : LINK_S},
         &link);
-    request_cache(transfer->request, "private, max-age=300");
     request_go(transfer->request, buf_bytes(&link));
     buf_free(&disposition);
     buf_free(&link);

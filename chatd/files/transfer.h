@@ -30,6 +30,7 @@ struct transfer {
     struct budget_waiter turn;
     bool running; /* Counted in the worker's running transfers. */
     enum http_method method;
+    bool by_cookie;
     bool tus;           /* The request is a tus upload request, not a download. */
     struct lease lease; /* Also holds the file's id. */
     struct client_query query;

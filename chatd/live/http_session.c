@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "chatd/net/browser_cache.h"
 #include "chatd/proto/out.h"
 #include "chatd/worker.h"
 
@@ -64,6 +65,7 @@ static void pending_end(struct http_session *http, struct pending_request *open)
 static void respond(struct http_session *http, struct request *request, const struct reply *reply,
                     enum compression how)
 {
+    if (reply->status == 401 && conn_cookie(http->conn).len > 0) request_clear_cache(request);
     if (reply->status != 200)
         request_json(request, reply->status, reply->after_ms, reply->body);
     else if (request_json_compressed(request, reply->body, how))

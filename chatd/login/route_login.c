@@ -12,6 +12,7 @@
 #include "chatd/limits/rates.h"
 #include "chatd/live/key_logins.h"
 #include "chatd/login/ldap_login.h"
+#include "chatd/net/browser_cache.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
@@ -153,6 +154,7 @@ static int route_logout(struct rpc *rpc)
     if (!access_cookie(rpc->http->cookie, &claims)) return 0;
     struct slice user = arg_text(rpc->args, "user");
     if (user.len > 0 && !slice_is(user, claims.user)) return 0;
+    request_clear_cache(rpc->request);
     int err = browser_log_out(
         account_txn(rpc->task, slice_str(claims.user)),
         (struct browser_filter){.only = slice_str(claims.mark), .devices = &DEVICE_REMOVAL_INTENT});

@@ -3,6 +3,7 @@
 
 #include "chatd/db/audit.h"
 #include "chatd/db/rank.h"
+#include "chatd/net/browser_cache.h"
 #include "chatd/net/sock.h"
 #include "chatd/rpc/rpc_impl.h"
 
@@ -72,6 +73,7 @@ static int check_cookie(struct rpc *rpc)
     /* Do not say why the cookie was refused. Anyone can put a user's id into a cookie, and would
      * learn the state of that account. */
     enum fault_kind kind = refusal_fault(permit.refusal, FAULT_AUTH);
+    if (kind == FAULT_AUTH) request_clear_cache(rpc->request);
     if (kind == FAULT_AUTH) return rpc_fail(rpc, kind, WHY_NOT_LOGGED_IN);
     if (kind == FAULT_FACTOR && (rpc->op->guards & GUARD_ALLOW_NO_FACTOR)) return 0;
     return rpc_fail(rpc, kind, "%s", refusal_text(permit.refusal));

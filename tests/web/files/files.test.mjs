@@ -62,6 +62,40 @@ async function saved(page, click) {
     return { name: download.suggestedFilename(), bytes: await readFile(await download.path()) };
 }
 
+test('a browser checks access before it uses a cached file, and drops it on logout', async () => {
+    const code = await pages.cluster.invite();
+    const page = await pages.newcomer(`${pages.cluster.page(1)}#join=${code}`, 1100);
+    await comeIn(page, 'Ben');
+    await page.getByRole('button', { name: 'Notes to self' }).click();
+    await attach(page, await photo('private.jpg', 60, 40));
+    await say(page, 'mine');
+    const image = page.locator('img[src*="/v1/files/"]');
+    await page.getByRole('img', { name: 'Sending' }).waitFor({ state: 'detached' });
+    await page.reload();
+    const url = await image.getAttribute('src');
+    await page.goto(new URL('/healthz', page.url()).href); // The app would make requests too.
+    const load = (cache) =>
+        page.evaluate(
+            async ([url, cache]) => {
+                const reply = await fetch(url, { cache });
+                await reply.blob();
+                return reply.status;
+            },
+            [url, cache],
+        );
+    assert.equal(await load('default'), 200);
+    const cookies = await page.context().cookies();
+    await page.context().clearCookies();
+    assert.equal(await load('force-cache'), 200, 'it is in the cache');
+    assert.equal(await load('default'), 401, 'but each use asks the server');
+
+    await page.context().addCookies(cookies);
+    assert.equal(await load('default'), 200);
+    await page.evaluate(() => fetch('/v1/logout', { method: 'POST', body: '{}' }));
+    assert.equal(await load('force-cache'), 401);
+    await page.context().close();
+});
+
 test('pictures and files go with a text; they are seen and saved elsewhere', async () => {
     const report = {
         name: 'rep\u00f6rt <b>.pdf',
