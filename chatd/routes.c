@@ -44,13 +44,14 @@ extern const struct op_row LOGIN_ROUTES[], PASSKEY_ROUTES[], JOIN_ROUTES[], CONF
     RESET_ROUTES[], FACTOR_ROUTES[], QR_ROUTES[];
 extern const struct op_row OIDC_LOGIN_ROUTES[], OIDC_LINK_ROUTES[], OIDC_SESSION_ROUTES[];
 extern const struct op_row UNSUBSCRIBE_ROUTES[], RESPONSE_ROUTES[], SLACK_API_ROUTES[],
-    HOOK_ROUTES[], CONNECTION_ROUTES[], PHOTO_ROUTES[];
+    HOOK_ROUTES[], CONNECTION_ROUTES[], PHOTO_ROUTES[], AVATAR_ROUTES[];
 static const struct op_row *const ROUTES[] = {
     LOGIN_ROUTES,       PASSKEY_ROUTES,   JOIN_ROUTES,         QR_ROUTES,
     CONFIRM_ROUTES,     RESET_ROUTES,     FACTOR_ROUTES,       /* accounts/ */
     OIDC_LOGIN_ROUTES,  OIDC_LINK_ROUTES, OIDC_SESSION_ROUTES, /* sso/ */
     UNSUBSCRIBE_ROUTES,                                        /* notify/ */
     PHOTO_ROUTES,                                              /* users/ */
+    AVATAR_ROUTES,                                             /* previews/ */
     CONNECTION_ROUTES,                                         /* doctor/ */
     OPENAPI_ROUTES,                                            /* this file */
     RESPONSE_ROUTES,    SLACK_API_ROUTES, HOOK_ROUTES, /* bots/; the shortest prefix goes last. */

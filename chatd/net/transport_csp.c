@@ -42,9 +42,8 @@ void transport_csp_allow(struct transport *t, const char *const *fronts, size_t 
     for (size_t i = 0; i < fronts_count; i++)
         put_source(fronts[i], out);
     if (bucket != NULL) put_source(bucket, out);
-    /* Profile photos may have any https URL. Previews use `data:` URLs, and decrypted files use
-     * `blob:` URLs. */
-    buf_str(out, "; img-src 'self' https: data: blob:");
+    /* Previews use `data:` URLs, and decrypted files use `blob:` URLs. */
+    buf_str(out, "; img-src 'self' data: blob:");
     if (bucket != NULL) put_source(bucket, out);
     buf_str(out, "; media-src 'self' blob:");
     if (bucket != NULL) put_source(bucket, out);

@@ -1,8 +1,10 @@
-/* chatd/previews/op_link.c -- link.get, which returns a web page's title, description and image.
+/* chatd/previews/op_link.c -- link.get, which returns a web page's title, description and image,
+ * and GET /v1/avatar, which fetches a profile photo from another server on behalf of its viewer.
  *
  * Every request goes through chatd/net/outgoing.h, which restricts the addresses it may connect to.
  * If a request fails, the affected fields are omitted without an error, so that users cannot probe
  * the network. The image is returned unmodified. Tests: preview_test. */
+#include "chatd/net/http_head.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/previews/decode.h"
 #include "chatd/previews/page.h"
@@ -18,6 +20,9 @@ enum {
     /* The download limit for a page. Some pages have 600 KB of scripts before their meta tags. */
     PAGE_BYTES = 1024 * 1024,
     IMAGE_BYTES = 512 * 1024, /* The largest image that fits in a frame as base64. */
+    /* Profile photos wait while this many fetches are running, which leaves room for previews. */
+    AVATARS_MAX = LINKS_MAX / 2,
+    AVATAR_WAIT_MS = 100,
 };
 
 struct fetcher {
@@ -127,6 +132,52 @@ static int op_link_get(struct rpc *rpc)
     page_free(&page);
     return 0;
 }
+
+/* Set *url to the query's `url` if that is the `avatar` of the query's `user`. Only somebody who
+ * has seen the profile knows both, so the route needs no login, and works in an <img>. */
+static int find_avatar(struct rpc *rpc, struct slice *url)
+{
+    struct slice query = rpc->http->query, user = {0}, wanted = {0};
+    struct buf *name = task_buf(rpc->task), *value = task_buf(rpc->task);
+    struct item_view avatar = {0};
+    for (; http_query_next(&query, name, value); name->len = value->len = 0) {
+        if (slice_is(buf_bytes(name), "user")) user = task_copy(rpc->task, buf_bytes(value));
+        if (slice_is(buf_bytes(name), "url")) wanted = task_copy(rpc->task, buf_bytes(value));
+    }
+    if (!id_valid(user) || rpc->worker->front->config->no_previews) return 0;
+    int err = db_get(rpc->task, KEY(USER_STREAM, user), slice_str(USER_AVATAR), &avatar);
+    if (slice_equal(avatar.value, wanted)) *url = wanted;
+    return err;
+}
+
+static int route_avatar(struct rpc *rpc)
+{
+    struct fetcher fetcher = {.rpc = rpc, .url = task_buf(rpc->task)};
+    struct slice url = {0};
+    int err = find_avatar(rpc, &url);
+    while (err == 0 && url.len > 0 && rpc->worker->jobs.links >= AVATARS_MAX)
+        err = env_now_ms(rpc->task->env) - rpc->received_ms > LINK_MS / 2
+                  ? ERR_BUSY
+                  : task_sleep(rpc->task, AVATAR_WAIT_MS);
+    if (err != 0) return err;
+    rpc->worker->jobs.links++;
+    bool whole = url.len > 0 && fetch(&fetcher, url, IMAGE_BYTES) && fetcher.body.len < IMAGE_BYTES;
+    rpc->worker->jobs.links--;
+    const char *type = whole ? image_type(fetcher.body) : NULL;
+    struct request *request = rpc_take_request(rpc);
+    /* Browsers keep a failure too, or they would ask again for each message of that user. */
+    request_cache(request, type != NULL ? "private, max-age=86400" : "private, max-age=600");
+    if (type == NULL)
+        request_reply(request, 404, "text/plain", slice_str("no such photo\n"));
+    else
+        request_reply(request, 200, task_format(rpc->task, "image/%s", type).data, fetcher.body);
+    return 0;
+}
+
+const struct op_row AVATAR_ROUTES[] = {
+    {.name = "/v1/avatar", .guards = GUARD_PUBLIC, .run = route_avatar, .flags = OP_GET},
+    {0},
+};
 
 const struct op_row LINK_OPS[] = {
     {.name = "link.get",

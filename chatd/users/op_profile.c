@@ -160,7 +160,9 @@ static const struct field PROFILE_FIELDS[] = {
     MAYBE("name", "string", "the user's display name, which does not have to be unique"),
     MAYBE("title", "string", "their job title"),
     MAYBE("photo", "string", "the URL path of the profile photo that they uploaded"),
-    MAYBE("avatar", "string", "the URL of a profile photo on another server; prefer `photo`"),
+    MAYBE("avatar", "string",
+          "the URL of a profile photo on another server. Prefer `photo`, and load this one "
+          "[through the front-end](PROTOCOL.md#profile-photos)"),
     MAYBE("status", "string", "their status text"),
     MAYBE("status_until", "time", "when that status expires"),
     MAYBE("tz", "string", "their time zone"),

@@ -7,6 +7,7 @@ import { User } from '../lib/client.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { FAKETIME } from '../lib/environment.mjs';
 import { IdentityProvider } from '../web/lib/provider.mjs';
+import { openPhotoHost } from './photo_host.mjs';
 import { routeOf } from './promises.mjs';
 import { Receivers } from './receivers.mjs';
 
@@ -36,6 +37,7 @@ export class Deployment {
         await this.#advanceClock(0);
         this.cluster = await Cluster.start({ nodes, encryption: true });
         this.receivers = await Receivers.open(run);
+        this.photoHost = await openPhotoHost(folder);
         this.provider = await IdentityProvider.start(FRONTS.map((j) => `${this.origin(j)}/`));
         const secret = await this.cluster.file('provider.secret', this.provider.secret);
         this.options = [
@@ -111,6 +113,7 @@ export class Deployment {
         await this.cluster?.stop();
         await this.receivers?.close();
         await this.provider?.goAway();
+        this.photoHost?.close();
         for (const client of this.#clients.values()) client.close();
         Date.now = realNow;
     }

@@ -41,6 +41,7 @@ async function tourOfAccounts(t, { boss, deputy, member, owner }) {
     await t.do('me.password', { user: deputy, client, wrong: false });
     await t.do('me.passkey.new', { user: deputy, device: client });
     for (let i = 0; i < 2; i++) await t.do('me.photo', { user: member });
+    await t.do('view an outside photo', { user: member });
     for (const name of ['emoji.remove', 'emoji.add', 'emoji.list', 'emoji.get'])
         for (const user of [member, boss])
             if (t.supports(name)) await t.do(name, { user, name: 'shipit' });

@@ -22,7 +22,7 @@ const PAGES_MAX = 5; // Of one search: where people see few others, pages may be
  * @property {string} status
  * @property {number} [until] - when the status expires
  * @property {string} title - their job title, or ''
- * @property {string} picture - the photo to show: `photo`, or else `avatar`
+ * @property {string} picture - the URL path of the photo to show: `photo`, or else the front-end's copy of `avatar`
  * @property {string} photo - the URL path of their uploaded photo, or ''
  * @property {string} avatar - the https URL of a photo on another server, or ''
  * @property {boolean} [deactivated]
@@ -296,7 +296,7 @@ function profileOf(user, fields, at) {
         status: oneLine(status),
         ...(fields.status_until ? { until: Number(fields.status_until) } : {}),
         title: oneLine(title),
-        picture: photo || avatar,
+        picture: photo || (avatar && `/v1/avatar?${new URLSearchParams({ user, url: avatar })}`),
         photo,
         avatar,
         zone,

@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include <zlib.h>
 
+#include "chatd/db/schema.h"
 #include "chatd/previews/page.h"
 #include "log/base/bytes.h"
 #include "tests/chatd/lib/people.h"
@@ -178,6 +179,42 @@ static void restart(const char *options)
     ws_close(&alice.ws);
     restart_front(&cluster, 1, options);
     connect_as(&alice, &cluster, "alice", "phone", 1);
+}
+
+/* Request Bob's photo from the site's `path`, which sends `answer` unless that is NULL. Returns the
+ * status, or 0 if a 200 does not have the image. */
+static int view_avatar(const char *path, const char *answer)
+{
+    struct ws viewer;
+    struct buf text = {0};
+    ws_connect(&viewer, cluster_front(&cluster, 1));
+    buf_printf(&text,
+               "GET /v1/avatar?user=bob&url=http%%3A//127.0.0.1:%u%s HTTP/1.1\r\nHost: x\r\n"
+               "Connection: close\r\n\r\n",
+               site.port, path);
+    ws_write(&viewer, buf_bytes(&text));
+    if (answer != NULL) serve(path, answer);
+    text.len = 0;
+    int status = http_answer(&viewer, &text);
+    if (status == 200 && memmem(text.data, text.len, "\r\n\r\nGIF89a", 10) == NULL) status = 0;
+    cr_expect_eq(poll(&(struct pollfd){.fd = site.listener, .events = POLLIN}, 1, 0), 0);
+    ws_close(&viewer);
+    buf_free(&text);
+    return status;
+}
+
+/* Method: store the URL directly, because me.set requires TLS, which the site lacks. */
+Test(preview, the_front_end_fetches_an_outside_profile_photo_for_its_viewer)
+{
+    char url[64];
+    snprintf(url, sizeof(url), "http://127.0.0.1:%u/bob", site.port);
+    const struct txn_set set = {slice_str(USER_AVATAR), .value = slice_str(url)};
+    put_txn(&cluster, (struct txn){slice_str("u/bob"), .sets = &set, .sets_count = 1});
+    cr_expect_eq(view_avatar("/bob", OK "\r\nGIF89a"), 200);
+    cr_expect_eq(view_avatar("/bob", OK "Content-Type: image/png\r\n\r\n<svg>"), 404);
+    cr_expect_eq(view_avatar("/other", NULL), 404, "that is not in the profile");
+    restart(RECEIVER_REACH " --previews off");
+    cr_expect_eq(view_avatar("/bob", NULL), 404);
 }
 
 Test(preview, fetches_only_from_allowed_hosts)

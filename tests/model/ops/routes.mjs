@@ -31,6 +31,19 @@ export default {
         },
     },
 
+    'view an outside photo': {
+        weight: 0.1,
+        readOnly: true,
+        async run(t, { user = t.choose.actor() }) {
+            const image = t.name('GIF89a');
+            const url = `https://127.0.0.1:${t.deployment.photoHost.address().port}/${image}`;
+            if (!(await t.request(user, 'me.set', { avatar: url }))) return;
+            const query = new URLSearchParams({ user: user.id, url });
+            const photo = await call(t, 'avatar', 'GET', `/v1/avatar?${query}`);
+            expectEqual(photo.text, image, 'the photo differs', user.id);
+        },
+    },
+
     'other routes to operations': {
         weight: 1,
         readOnly: true,

@@ -4,7 +4,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http from 'node:http';
-import net from 'node:net';
 import { after, before, test } from 'node:test';
 
 import { notYet, until } from '../../lib/until.mjs';
@@ -53,18 +52,16 @@ test('a name stands where the id stood', async () => {
     await bob.locator('.details-head', { hasText: 'Alice <b>Liddell</b>' }).waitFor();
 });
 
-test('a picture is asked for where its address says', async () => {
-    const asked = new Promise((resolve) => {
-        const server = net.createServer((socket) => {
-            socket.destroy();
-            server.close(resolve);
-        });
-        server.listen(0, '127.0.0.1', async () => {
-            const address = `https://127.0.0.1:${server.address().port}/alice.png`;
-            await pages.cluster.user('alice').ask('me.set', { avatar: address });
-        });
-    });
-    await asked;
+test('a photo on another server is loaded through the front-end', async () => {
+    const avatar = 'https://127.0.0.1:1/alice.png';
+    const image = { contentType: 'image/png', body: await alice.screenshot() };
+    for (const page of [alice, bob])
+        await page.route('**/v1/avatar?*', (route) => route.fulfill(image));
+    const asked = bob.waitForRequest(/alice\.png/);
+    await pages.cluster.user('alice').ask('me.set', { avatar });
+    const url = new URL((await asked).url());
+    assert.equal(url.origin, new URL(bob.url()).origin);
+    assert.deepEqual(Object.fromEntries(url.searchParams), { user: 'alice', url: avatar });
     const remove = alice.getByRole('button', { name: 'Remove photo' });
     // Bob's page may have requested the photo before Alice's page knew of it.
     await until('the profile has the photo', async () => {
