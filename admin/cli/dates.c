@@ -110,6 +110,18 @@ int past_date_parse(void *field, const char *value, const char **why)
     return *(int64_t *)field <= (int64_t)time(NULL) * 1000 + CLOCK_ERROR_MS ? 0 : -1;
 }
 
+int future_date_parse(void *field, const char *value, const char **why)
+{
+    int64_t *ms = field, now_ms = (int64_t)time(NULL) * 1000;
+    if (strstr(value, "ago") == NULL && duration_parse(ms, value, why) == 0) {
+        *ms += now_ms;
+        return 0;
+    }
+    bool valid = date_parse(ms, value, why) == 0 && *ms > now_ms;
+    *why = "expected a future date in UTC (2031-12-24, '2031-12-24 18:30') or a duration (30d)";
+    return valid ? 0 : -1;
+}
+
 const char *date_text(int64_t time_ms, char out[DATE_TEXT_BYTES])
 {
     struct tm parts;

@@ -13,6 +13,9 @@ int date_parse(void *field, const char *value, const char **why);
 /* Like date_parse, but refuse a time in the future. */
 MUST_CHECK int past_date_parse(void *field, const char *value, const char **why);
 #define OPTION_PAST_DATE(tag, field) .set = past_date_parse, OPTION_AT(tag, field, int64_t)
+/* Like date_parse, but a duration is after now, and a time in the past is refused. */
+MUST_CHECK int future_date_parse(void *field, const char *value, const char **why);
+#define OPTION_FUTURE_DATE(tag, field) .set = future_date_parse, OPTION_AT(tag, field, int64_t)
 
 /* Format a time as "2026-12-24 18:30:00 UTC". Returns `out`. */
 enum { DATE_TEXT_BYTES = 32 };

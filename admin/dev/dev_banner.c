@@ -63,7 +63,7 @@ static int print_test_users(const struct dev *dev)
  * the previous one may have been used or lost. */
 static int print_invitation(const struct dev *dev)
 {
-    const struct invite_options options = {.uses = 1, .admin = true, .group = ""};
+    const struct invite_options options = {.uses = 1, .admin = true};
     struct slice code;
     int rv = cli_connect(dev->cli);
     if (rv == 0) rv = invite_issue(dev->cli, &options, &code);

@@ -2,12 +2,19 @@
 #include "admin/users/invite.h"
 
 #include "admin/cli/audit.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"
 #include "admin/users/page_url.h"
-#include "chatd/accounts/invite.h"
-#include "chatd/db/chat_codec.h"
+#include "chatd/db/group_state.h"
 
-enum { DAY_MS = 24 * 3600 * 1000 };
+static int add_channel(void *field, const char *value, const char **why)
+{
+    struct invite_channels *channels = field;
+    *why = "an invitation has at most 20 channels";
+    if (channels->count == INVITE_GROUPS_MAX) return -1;
+    if (value[0] != '\0') channels->typed[channels->count++] = value;
+    return 0;
+}
 
 static const struct command_option OPTIONS[] = {
     {"uses", "N", "Let N people join with the link",
@@ -18,8 +25,10 @@ static const struct command_option OPTIONS[] = {
      OPTION_FLAG(invite_options, admin)},
     {"guest", NULL, "Make the new users guests, who see only the channels they are added to",
      OPTION_FLAG(invite_options, guest)},
-    {"channel", "CHAT", "Add the new users to the channel with this id or title",
-     OPTION_TEXT(invite_options, group)},
+    {"guest-until", "DATE", "End the guests' access at DATE in UTC, or after a time such as 30d",
+     OPTION_FUTURE_DATE(invite_options, guest_until_ms)},
+    {"channel", "CHAT", "Add the new users to the channel with this id or title; may be repeated",
+     OPTION_CUSTOM(invite_options, channels, add_channel)},
     PAGE_URL_OPTION(invite_options),
     {0},
 };
@@ -37,30 +46,49 @@ static int find_owner(struct task *task, const char *group, struct slice *owner)
     return cli_fail(EXIT_FAILED, "%s: no such channel, or it has no owner", group);
 }
 
+static int add_group(struct cli_link *link, const char *typed, struct invite_groups *groups)
+{
+    struct group_state state;
+    struct slice owner;
+    const char *group;
+    int rv = find_chat(link, typed, FIND_GROUP, &group);
+    if (rv == 0) rv = find_chat_channel(link, group, "choose a channel");
+    if (rv == 0) rv = find_owner(link->task, group, &owner);
+    if (rv == 0)
+        rv = find_chat_plain(link, group,
+                             "invite people without --channel, and let a channel admin add them");
+    if (rv != 0) return rv;
+    int err = group_state_read(link->task, slice_str(group), &state);
+    if (err == 0 && state.archived)
+        return cli_fail(EXIT_FAILED, "%s is archived, so nobody could join it", typed);
+    if (err == 0) err = invite_groups_add(link->task, groups, slice_str(group), owner);
+    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", typed, err_text(err));
+}
+
 int invite_issue(struct cli *cli, const struct invite_options *options, struct slice *code)
 {
     struct cli_link *link = cli->link;
     if (options->admin && options->guest)
         return cli_fail(EXIT_USAGE, "--admin and --guest cannot be used together");
-    const char *group = options->group;
-    int rv = group[0] == '\0' ? 0 : find_chat(link, group, FIND_GROUP, &group);
-    if (rv == 0 && group[0] != '\0') rv = find_chat_channel(link, group, "choose a channel");
-    if (rv != 0) return rv;
-    uint64_t days = options->admin ? INVITE_DAYS_ADMIN : INVITE_DAYS;
-    if (options->days != 0) days = options->days;
+    if (options->guest && options->channels.count == 0)
+        return cli_fail(EXIT_USAGE,
+                        "--guest needs --channel, because guests see no other channels");
+    if (!options->guest && options->guest_until_ms != 0)
+        return cli_fail(EXIT_USAGE, "--guest-until needs --guest");
     struct invite invite = {.made_ms = env_wall_ms(link->env),
                             .left = options->uses,
                             .by_operator = true,
-                            .chat = slice_str(group),
+                            .guest_until_ms = options->guest_until_ms,
                             .rank = slice_str(options->admin   ? RANK_ADMIN
                                               : options->guest ? RANK_GUEST
                                                                : "")};
-    invite.until_ms = invite.made_ms + (int64_t)days * DAY_MS;
-    rv = invite.chat.len > 0 ? find_owner(link->task, group, &invite.by) : 0;
-    if (rv == 0 && invite.chat.len > 0)
-        rv = find_chat_plain(link, group,
-                             "invite people without --channel, and let a channel admin add them");
+    invite_set_lifetime(&invite, (int64_t)options->days);
+    int rv = 0;
+    for (unsigned i = 0; i < options->channels.count && rv == 0; i++)
+        rv = add_group(link, options->channels.typed[i], &invite.groups);
     if (rv != 0) return rv;
+    invite.by = invite.groups.at[0].by;
+    const char *group = task_copy(link->task, invite.groups.at[0].chat).data;
 
     struct audit *audit;
     char details[INVITE_DESCRIPTION_BYTES];
@@ -89,7 +117,9 @@ static int run(struct cli *cli)
 const struct command COMMAND_INVITE = {
     .name = "invite",
     .summary = "Print an invitation link that lets people create an account",
-    .example = "parley invite --admin\nparley invite --uses 20 --days 3",
+    .example =
+        "parley invite --admin\nparley invite --uses 20 --days 3\n"
+        "parley invite --guest --channel design --channel launch --guest-until 30d",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(invite_options, OPTIONS),
     .run = run,

@@ -3,11 +3,17 @@
 #define ADMIN_USERS_INVITE_H_
 
 #include "admin/cli/cli.h"
+#include "chatd/accounts/invite.h"
 
 struct invite_options {
     uint64_t uses, days; /* If `days` is 0, the role's default applies. */
     bool admin, guest;
-    const char *group, *url; /* Either may be empty. */
+    int64_t guest_until_ms; /* 0 for never. */
+    struct invite_channels {
+        unsigned count;
+        const char *typed[INVITE_GROUPS_MAX];
+    } channels;
+    const char *url; /* May be empty. */
 };
 
 /* Create an invitation. `cli` must be connected, and its task owns *code. Returns 0, or an exit

@@ -24,6 +24,14 @@ static void warn_about_owned_channels(struct task *task, const char *user)
     }
 }
 
+static void report_consequences(struct task *task, const char *user)
+{
+    output_note(
+        "parley: the invitation link that the user joined with and any links that they created are "
+        "revoked\n");
+    warn_about_owned_channels(task, user);
+}
+
 static int deactivate(struct cli *cli)
 {
     int rv = cli_connect_to_change(cli);
@@ -34,7 +42,7 @@ static int deactivate(struct cli *cli)
                                        .result = "is deactivated and can no longer log in",
                                        .json_key = "active",
                                        .json_value = json_false(),
-                                       .then = warn_about_owned_channels};
+                                       .then = report_consequences};
     return user_change(cli, &change);
 }
 
@@ -59,7 +67,8 @@ const struct command COMMAND_USER_DEACTIVATE = {
     .summary = "Close a user's connections and refuse their logins",
     .details =
         "The user's messages are kept. Any password reset links for the user become "
-        "invalid. " USER_ARGUMENT_HELP,
+        "invalid, and so do the invitation link that they joined with and any that they "
+        "created. " USER_ARGUMENT_HELP,
     .example = "parley user deactivate anna@example.org",
     .shared = CLI_CLUSTER,
     .run = deactivate,

@@ -1,5 +1,25 @@
 /* admin/users/user_role.c -- parley user role. */
+#include "admin/cli/dates.h"
 #include "admin/users/user_change.h"
+
+enum { NEVER = -1 };
+
+struct role_options {
+    int64_t guest_until_ms; /* A time, NEVER, or 0 if the option is absent. */
+};
+
+static int set_guest_until(void *field, const char *value, const char **why)
+{
+    *(int64_t *)field = NEVER;
+    return strcmp(value, "never") == 0 ? 0 : future_date_parse(field, value, why);
+}
+
+static const struct command_option OPTIONS[] = {
+    {"guest-until", "DATE",
+     "End a guest's access at DATE in UTC, after a time such as 30d, or never",
+     OPTION_CUSTOM(role_options, guest_until_ms, set_guest_until)},
+    {0},
+};
 
 static int run(struct cli *cli)
 {
@@ -8,6 +28,8 @@ static int run(struct cli *cli)
     if (!admin && !guest && strcmp(role, RANK_MEMBER) != 0)
         return cli_fail(EXIT_USAGE, "unknown role \"%.80s\": expected admin, member or guest",
                         role);
+    int64_t until_ms = ((const struct role_options *)cli->options)->guest_until_ms;
+    if (until_ms != 0 && !guest) return cli_fail(EXIT_USAGE, "--guest-until needs the role guest");
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct user_change change = {
@@ -25,6 +47,12 @@ static int run(struct cli *cli)
         change.restricts = true;
         change.result = "is now a guest, and sees only their own channels";
     }
+    if (until_ms != 0) {
+        struct task *task = cli->link->task;
+        change.details =
+            user_state_guest_until(task, &change.state, until_ms == NEVER ? 0 : until_ms);
+        change.result = task_format(task, "is now a %s", change.details).data;
+    }
     return user_change(cli, &change);
 }
 
@@ -39,7 +67,9 @@ const struct command COMMAND_USER_ROLE = {
         "For other roles, " USER_ARGUMENT_HELP,
     .example =
         "parley user role u42zhbirht6a4cmm admin\n"
-        "parley user role anna@example.org member",
+        "parley user role anna@example.org member\n"
+        "parley user role gus@example.org guest --guest-until 30d",
     .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(role_options, OPTIONS),
     .run = run,
 };

@@ -7,6 +7,7 @@
 #include "chatd/accounts/passkey.h"
 #include "chatd/accounts/welcome.h"
 #include "chatd/db/directory.h"
+#include "chatd/db/lease.h"
 #include "chatd/net/sock.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
@@ -36,6 +37,8 @@ static struct db_txn *creation_txn(struct task *task, const struct account *acco
     buf_slice(origin, account->created_via);
     buf_slice(origin, account->by);
     buf_slice(origin, account->chat);
+    buf_slice(origin, account->invitation);
+    buf_append(origin, account->groups);
 
     /* With a producer id and a number, the log client can resend the transaction without applying
      * it twice. */
@@ -49,6 +52,7 @@ static struct db_txn *creation_txn(struct task *task, const struct account *acco
         db_set(txn, slice_str(USER_GUEST), now);
     else if (account->rank.len > 0)
         db_set(txn, slice_str(USER_RANK), account->rank);
+    if (account->guest_until_ms != 0) lease_put(txn, LEASE_GUEST, account->guest_until_ms);
     if (account->login.len > 0) db_set(txn, account->login_stream, account->login);
     if (account->off) db_set(txn, slice_str(USER_OFF), now);
     if (account->login.len > 0 && !account->confirmed)

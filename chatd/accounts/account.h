@@ -18,6 +18,7 @@ enum {
     ACCOUNT_NAME_BYTES_MAX = 256,
 };
 
+#define ACCOUNT_VIA_INVITATION "invitation"
 #define WHY_NO_ACCOUNT "this user has no Parley account: another application authenticates them"
 
 /* Write a new account id as a C string. The id is derived from `seed`, or random if `seed` is
@@ -29,7 +30,10 @@ struct account {
     struct slice user;        /* The id, from account_id. */
     struct slice created_via; /* The account's source: "invitation", or the name of a provider. */
     struct slice by;          /* The inviter. */
-    struct slice chat;        /* The group that the invitation adds the user to. */
+    struct slice chat;        /* The first group that the invitation adds the user to. */
+    struct slice groups;      /* All of them, from invite_groups_encode. */
+    struct slice invitation;  /* The invitation's id. */
+    int64_t guest_until_ms;   /* When a guest's access ends, or 0. */
     struct slice name;        /* The display name. */
     struct slice rank;
     /* The login as typed, and the name of its stream. The caller must already have reserved the

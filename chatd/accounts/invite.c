@@ -5,11 +5,14 @@
 
 #include "chatd/accounts/account.h"
 #include "chatd/db/conflicts.h"
+#include "log/base/bytes.h"
+#include "log/base/level.h"
 #include "raft/program/cert.h"
 
 enum {
     PRUNE_MAX = 16, /* The most expired invitations that one transaction deletes. */
     ALL_BYTES = 512 * 1024,
+    DAY_MS = 24 * 3600 * 1000,
 };
 
 static struct slice invite_encode(struct task *task, const struct invite *invite)
@@ -20,9 +23,13 @@ static struct slice invite_encode(struct task *task, const struct invite *invite
     buf_varint(out, invite->left);
     buf_u8(out, invite->by_operator);
     buf_slice(out, invite->by);
-    buf_slice(out, invite->chat);
+    buf_slice(
+        out,
+        invite->groups.at[0].chat); /* For version 0.5, which reads no further than the note. */
     buf_slice(out, invite->rank);
     buf_slice(out, invite->note);
+    buf_u64(out, (uint64_t)invite->guest_until_ms);
+    buf_append(out, invite_groups_encode(task, &invite->groups));
     return buf_bytes(out);
 }
 
@@ -34,10 +41,22 @@ int invite_decode(struct slice value, struct invite *out)
     out->left = read_bounded(&r, INVITE_USES_MAX);
     out->by_operator = read_u8(&r) != 0;
     out->by = read_slice(&r, ID_BYTES_MAX);
-    out->chat = read_slice(&r, CHAT_BYTES_MAX);
+    struct slice chat = read_slice(&r, CHAT_BYTES_MAX);
     out->rank = read_slice(&r, ID_BYTES_MAX);
     out->note = read_slice(&r, INVITE_NOTE_BYTES_MAX);
+    if (reader_left(&r) > 0) out->guest_until_ms = (int64_t)read_u64(&r);
+    invite_groups_decode(&r, &out->groups);
+    if (out->groups.count == 0 && chat.len > 0)
+        out->groups = (struct invite_groups){1, {{.chat = chat, .by = out->by}}};
     return r.failed ? ERR_CORRUPT : 0;
+}
+
+void invite_set_lifetime(struct invite *invite, int64_t days)
+{
+    if (days == 0) days = slice_is(invite->rank, RANK_ADMIN) ? INVITE_DAYS_ADMIN : INVITE_DAYS;
+    invite->until_ms = invite->made_ms + days * DAY_MS;
+    if (invite->guest_until_ms != 0 && invite->guest_until_ms < invite->until_ms)
+        invite->until_ms = invite->guest_until_ms;
 }
 
 void invite_describe(const struct invite *invite, char out[INVITE_DESCRIPTION_BYTES])
@@ -67,6 +86,9 @@ int invite_create(struct task *task, const struct invite *invite, struct slice *
     struct slice rows;
     struct invite other;
     unsigned kept = 0;
+    if ((invite->groups.count > 1 || invite->guest_until_ms != 0) &&
+        client_level(task->client) < LEVEL_INVITE_TERMS)
+        return ERR_LEVEL;
     int err = invites_read(task, &rows);
     if (err != 0) return err;
     for (struct item_view item; next_item(&rows, &item);) {
@@ -80,6 +102,36 @@ int invite_create(struct task *task, const struct invite *invite, struct slice *
     *code = account_secret(task);
     db_set(txn, account_key(task, INVITE_KEY, *code), invite_encode(task, invite));
     return db_commit(txn);
+}
+
+/* Accounts from version 0.5 do not name their invitation, so any that could be it counts. */
+static bool may_have_made(const struct account_origin *origin, struct slice id,
+                          const struct invite *invite)
+{
+    if (origin->invitation.len > 0) return slice_equal(origin->invitation, id);
+    return slice_is(origin->via, ACCOUNT_VIA_INVITATION) && invite->made_ms <= origin->made_ms &&
+           slice_equal(invite->by, origin->by) &&
+           slice_equal(invite->groups.at[0].chat, origin->groups.at[0].chat);
+}
+
+int invites_revoke_for(struct task *task, struct slice user)
+{
+    struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
+    struct account_origin origin;
+    struct invite invite;
+    struct item_view off;
+    struct slice rows;
+    int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_OFF), &off);
+    if (err != 0 || off.version == 0) return err;
+    err = account_origin_read(task, user, &origin);
+    if (err == 0) err = invites_read(task, &rows);
+    if (err != 0) return err;
+    for (struct item_view item; next_item(&rows, &item);)
+        if (invite_decode(item.value, &invite) == 0 &&
+            ((!invite.by_operator && slice_equal(invite.by, user)) ||
+             may_have_made(&origin, slice_from(item.key, strlen(INVITE_KEY)), &invite)))
+            db_drop(txn, item.key);
+    return txn->txn.sets_count > 0 ? db_commit(txn) : 0;
 }
 
 static int read_valid(struct task *task, struct found_invite *found)
@@ -96,20 +148,11 @@ static int read_valid(struct task *task, struct found_invite *found)
 int invite_find(struct task *task, struct slice code, struct found_invite *found)
 {
     *found = (struct found_invite){.key = account_key(task, INVITE_KEY, code)};
-    int err = read_valid(task, found);
-    if (err != 0 || found->invite.by.len == 0) return err;
-
-    struct db_txn *inviter = account_txn(task, found->invite.by);
-    struct slice rows;
-    db_if_absent(inviter, slice_str(USER_OFF));
-    if (!found->invite.by_operator)
-        db_if_equals(inviter, slice_str(USER_RANK), slice_str(RANK_ADMIN));
-    err = account_read(inviter, USER_NAME, 1, &rows);
-    found->by_name = find_item(rows, slice_str(USER_NAME)).value;
-    return err;
+    found->id = slice_from(found->key, strlen(INVITE_KEY));
+    return read_valid(task, found);
 }
 
-static int try_redeem(struct task *task, struct found_invite found, struct intent sign_up,
+static int try_redeem(struct task *task, struct found_invite found, struct intent use,
                       unsigned attempt)
 {
     int err = attempt > 1 ? read_valid(task, &found) : 0;
@@ -117,7 +160,7 @@ static int try_redeem(struct task *task, struct found_invite found, struct inten
     struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
     /* Number the transaction, so that resending it after a leader change does not redeem the
      * invitation twice. */
-    txn->txn.producer = sign_up.subject;
+    txn->txn.producer = use.subject;
     txn->txn.n = attempt;
     txn->txn.flags = TXN_ANY_CONTENT;
     db_if_version(txn, found.key, found.version);
@@ -125,12 +168,12 @@ static int try_redeem(struct task *task, struct found_invite found, struct inten
         db_drop(txn, found.key);
     else
         db_set(txn, found.key, invite_encode(task, &found.invite));
-    intent_record(txn, sign_up);
+    intent_record(txn, use);
     return db_commit(txn);
 }
 
-int invite_redeem(struct task *task, struct found_invite *found, struct intent sign_up)
+int invite_redeem(struct task *task, struct found_invite *found, struct intent use)
 {
     unsigned attempt = 0;
-    return RETRY_CONFLICTS(task, try_redeem(task, *found, sign_up, ++attempt));
+    return RETRY_CONFLICTS(task, try_redeem(task, *found, use, ++attempt));
 }

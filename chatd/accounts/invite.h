@@ -2,11 +2,12 @@
  *
  * All invitations are in one stream, under the hash of their code (chatd/db/schema.h). An
  * invitation is deleted as soon as it is used up. Expired invitations are deleted when a new one is
- * created. An administrator's invitations work only while that user is an active administrator.
+ * created. Whether its creator still has access is checked at each use (route_join.c).
  * Thread: the task's. */
 #ifndef CHATD_ACCOUNTS_INVITE_H_
 #define CHATD_ACCOUNTS_INVITE_H_
 
+#include "chatd/db/accounts/origin.h"
 #include "chatd/db/outbox/intent.h"
 #include "chatd/proto/secret.h"
 
@@ -23,15 +24,19 @@ struct invite {
     int64_t made_ms, until_ms;
     uint64_t left;    /* Remaining uses. */
     bool by_operator; /* Created by `parley invite`. */
-    /* The user who created the invitation. For an operator's invitation, this names the user who
-     * adds the new members to `chat`. */
+    /* The user who created the invitation. For an operator's invitation, this is the owner of its
+     * first group, or empty. */
     struct slice by;
-    struct slice chat; /* The group that new users join; may be empty. */
-    struct slice rank; /* The role of new users: RANK_ADMIN, RANK_GUEST, or empty. */
+    struct invite_groups groups;
+    int64_t guest_until_ms; /* When the access of the invited guests ends, or 0 for never. */
+    struct slice rank;      /* The role of new users: RANK_ADMIN, RANK_GUEST, or empty. */
     struct slice note;
 };
 /* Decode a stored invitation. *out points into `value`. Returns 0 or ERR_CORRUPT. */
 MUST_CHECK int invite_decode(struct slice value, struct invite *out);
+/* Set `until_ms` to `days` after `made_ms`, or to the role's default if `days` is 0. An invitation
+ * expires no later than the access that it gives. */
+void invite_set_lifetime(struct invite *invite, int64_t days);
 /* A description for the audit log: "3 uses until 2026-12-31 07:40 UTC, for administrators". */
 enum { INVITE_DESCRIPTION_BYTES = 96 };
 void invite_describe(const struct invite *invite, char out[INVITE_DESCRIPTION_BYTES]);
@@ -40,20 +45,24 @@ void invite_describe(const struct invite *invite, char out[INVITE_DESCRIPTION_BY
 MUST_CHECK int invites_read(struct task *task, struct slice *rows);
 
 /* Store an invitation, and set *code to its NUL-terminated code. Returns ERR_BUSY if there are
- * already INVITES_MAX invitations. */
+ * already INVITES_MAX invitations, and ERR_LEVEL if version 0.5 may still be running, and would
+ * misread it. */
 MUST_CHECK int invite_create(struct task *task, const struct invite *invite, struct slice *code);
+/* Revoke the invitations that would let a deactivated user back in: the one with which their
+ * account was made, and those that they created. Does nothing if the user is active. */
+MUST_CHECK int invites_revoke_for(struct task *task, struct slice user);
 
 /* A valid invitation, as returned by invite_find. */
 struct found_invite {
     struct invite invite;
-    struct slice by_name; /* The display name of invite.by. */
-    struct slice key;     /* `key` and `version` are private. */
+    struct slice id;
+    struct slice key; /* `key` and `version` are private. */
     uint64_t version;
 };
 /* Look up the invitation for `code`. Both this function and invite_redeem return ERR_NOT_FOUND if
  * the invitation is used up, expired or unknown. */
 MUST_CHECK int invite_find(struct task *task, struct slice code, struct found_invite *found);
-/* Spend one use of the invitation, and record `sign_up`, whose subject is the new user. */
-MUST_CHECK int invite_redeem(struct task *task, struct found_invite *found, struct intent sign_up);
+/* Spend one use of the invitation, and record `use`. Uses with the same subject count once. */
+MUST_CHECK int invite_redeem(struct task *task, struct found_invite *found, struct intent use);
 
 #endif /* CHATD_ACCOUNTS_INVITE_H_ */

@@ -10,8 +10,6 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
-enum { DAY_MS = 24 * 3600 * 1000 };
-
 static const char *const RANKS[] = {"", RANK_ADMIN, RANK_GUEST};
 
 static struct slice arg_rank(struct rpc *rpc)
@@ -19,11 +17,41 @@ static struct slice arg_rank(struct rpc *rpc)
     return slice_str(RANKS[arg_choice(rpc->args, "rank")]);
 }
 
-static int check_invite_new(struct rpc *rpc)
+/* The groups of a new invitation: `c`, and then `channels`. */
+struct chat_list {
+    unsigned count;
+    struct slice at[INVITE_GROUPS_MAX];
+};
+
+static int read_chats(struct rpc *rpc, struct chat_list *chats)
 {
     struct slice chat = arg_text(rpc->args, "c");
+    const struct value *list = arg_value(rpc->args, "channels");
+    bool valid = list == NULL || value_is(list, VALUE_ARRAY);
+    *chats = (struct chat_list){.count = chat.len > 0, .at = {chat}};
     if (chat.len > 0 && chat_parse(chat, NULL, NULL) != CHAT_GROUP)
         return rpc_bad_field(rpc, "c", "must be a group");
+    for (const struct value *item = NULL; valid && (item = value_next(list, item)) != NULL;) {
+        valid = chats->count < INVITE_GROUPS_MAX && value_is(item, VALUE_STRING) &&
+                chat_parse(value_string(item), NULL, NULL) == CHAT_GROUP;
+        if (valid) chats->at[chats->count++] = value_string(item);
+    }
+    if (valid) return 0;
+    return rpc_fail(rpc, FAULT_FIELD, "channels must be an array of at most %d group ids",
+                    INVITE_GROUPS_MAX);
+}
+
+static int check_invite_new(struct rpc *rpc)
+{
+    struct chat_list chats;
+    bool guest = slice_is(arg_rank(rpc), RANK_GUEST);
+    int64_t until_ms = arg_number(rpc->args, "guest_until");
+    int err = read_chats(rpc, &chats);
+    if (err != 0) return err;
+    if (guest && chats.count == 0)
+        return rpc_bad_field(rpc, "channels", "must name a group, because guests see no others");
+    if (until_ms != 0 && (!guest || until_ms <= env_wall_ms(rpc->worker->env)))
+        return rpc_bad_field(rpc, "guest_until", "must be in the future, and needs the rank guest");
     return 0;
 }
 
@@ -57,21 +85,24 @@ static int require_plain(struct rpc *rpc, struct slice chat)
 
 static int op_invite_new(struct rpc *rpc)
 {
-    struct slice code, rank = arg_rank(rpc);
-    int64_t now_ms = env_wall_ms(rpc->task->env), days = arg_number(rpc->args, "days");
-    if (days == 0) days = slice_is(rank, RANK_ADMIN) ? INVITE_DAYS_ADMIN : INVITE_DAYS;
-    const struct invite invite = {.made_ms = now_ms,
-                                  .until_ms = now_ms + days * DAY_MS,
-                                  .left = (uint64_t)arg_number(rpc->args, "uses"),
-                                  .by = rpc->user,
-                                  .chat = arg_text(rpc->args, "c"),
-                                  .rank = rank,
-                                  .note = arg_text(rpc->args, "note")};
+    struct slice code;
+    struct chat_list chats;
+    struct invite invite = {.made_ms = env_wall_ms(rpc->task->env),
+                            .left = (uint64_t)arg_number(rpc->args, "uses"),
+                            .by = rpc->user,
+                            .guest_until_ms = arg_number(rpc->args, "guest_until"),
+                            .rank = arg_rank(rpc),
+                            .note = arg_text(rpc->args, "note")};
+    invite_set_lifetime(&invite, arg_number(rpc->args, "days"));
     char how[INVITE_DESCRIPTION_BYTES];
     invite_describe(&invite, how);
-    int err = rpc_audit(rpc, invite.chat, slice_str(how));
-    if (err == 0 && invite.chat.len > 0) err = require_group_admin(rpc, invite.chat);
-    if (err == 0 && invite.chat.len > 0) err = require_plain(rpc, invite.chat);
+    int err = read_chats(rpc, &chats);
+    if (err == 0) err = rpc_audit(rpc, chats.at[0], slice_str(how));
+    for (unsigned i = 0; i < chats.count && err == 0; i++) {
+        err = require_group_admin(rpc, chats.at[i]);
+        if (err == 0) err = require_plain(rpc, chats.at[i]);
+        if (err == 0) err = invite_groups_add(rpc->task, &invite.groups, chats.at[i], rpc->user);
+    }
     if (err != 0) return err;
     err = invite_create(rpc->task, &invite, &code);
     if (err == ERR_BUSY)
@@ -99,7 +130,14 @@ static int op_invites(struct rpc *rpc)
         out_object(out);
         out_key_string(out, "id", slice_from(item.key, strlen(INVITE_KEY)));
         if (!invite.by_operator) out_key_string(out, "by", invite.by);
-        if (invite.chat.len > 0) out_key_string(out, "c", invite.chat);
+        if (invite.groups.count > 0) out_key_string(out, "c", invite.groups.at[0].chat);
+        out_key(out, "channels");
+        out_array(out);
+        for (unsigned i = 0; i < invite.groups.count; i++)
+            out_string(out, invite.groups.at[i].chat);
+        out_array_end(out);
+        if (invite.guest_until_ms != 0)
+            out_key_uint(out, "guest_until", (uint64_t)invite.guest_until_ms);
         if (invite.rank.len > 0) out_key_string(out, "rank", invite.rank);
         if (invite.note.len > 0) out_key_string(out, "note", invite.note);
         out_key_uint(out, "left", invite.left);
@@ -144,10 +182,16 @@ const struct op_row INVITE_OPS[] = {
          OPTIONAL("c", CHAT,
                   "a group that the invited users will join; the caller must be the owner or an "
                   "admin of that group"),
+         OPTIONAL("channels", CUSTOM("chat[]"),
+                  "more such groups; an invitation has at most 20, and one for guests needs at "
+                  "least one"),
          OPTIONAL("rank", CHOICE,
                   "the invited users' role in the organization: `admin` or "
                   "[`guest`](PROTOCOL.md#guests)",
                   CHOICES(RANKS)),
+         OPTIONAL("guest_until", TIME,
+                  "when the invited guests' access ends; by default never. The invitation expires "
+                  "then at the latest"),
          OPTIONAL("note", STRING, "a note that is shown in the list of invitations",
                   .max = INVITE_NOTE_BYTES_MAX)),
      .answers = FIELDS(
@@ -170,7 +214,7 @@ const struct op_row INVITE_OPS[] = {
      .example = "{}",
      .answer =
          "{\"invites\":[{\"id\":\"5feceb66ffc86f38d952786c6d696c79\",\"by\":\"alice\",\"left\":9,"
-         "\n           \"made\":1790000000000,\"until\":1790000000000}]}"},
+         "\n           \"channels\":[],\"made\":1790000000000,\"until\":1790000000000}]}"},
 
     {.name = "invite.end",
      .audit_on = "id",

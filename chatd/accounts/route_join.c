@@ -1,5 +1,5 @@
 /* chatd/accounts/route_join.c -- POST /v1/invitation and /v1/join: creating an account from an
- * invitation.
+ * invitation. POST /v1/invitation/accept adds an existing account to its groups.
  *
  * Redeeming the invitation decides the sign-up (sign_up.h). If the front-end dies before that, the
  * reserved login name is freed after a timeout (login.h).
@@ -12,6 +12,8 @@
 #include "chatd/accounts/sign_up.h"
 #include "chatd/accounts/text.h"
 #include "chatd/accounts/welcome.h"
+#include "chatd/db/access_rows.h"
+#include "chatd/db/group_state.h"
 #include "chatd/db/roster.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
@@ -27,6 +29,51 @@ enum {
 };
 
 static const struct fault INVITE_INVALID = {.kind = FAULT_INVITE};
+
+/* An invitation that works now. */
+struct usable_invite {
+    struct found_invite found;
+    struct invite_groups groups; /* Those of its groups that people can still be added to. */
+    struct slice titles[INVITE_GROUPS_MAX];
+};
+
+/* List `group` as usable if chat.add would accept an invited user. */
+static int check_group(struct rpc *rpc, struct invite_group group, struct usable_invite *out)
+{
+    struct permit adder = {.chat = group.chat};
+    struct group_state state;
+    struct roster roster;
+    int err = permit_await(rpc->task, &adder, rpc->worker, group.by);
+    if (err == 0) err = group_state_read(rpc->task, group.chat, &state);
+    if (err == 0) err = roster_read(rpc->task, group.chat, &roster);
+    if (err != 0) return err == ERR_PERM || err == ERR_NO_STREAM ? 0 : err;
+    struct item_view mute = find_item(buf_bytes(&adder.user.rows), slice_str(USER_SILENCE));
+    if (adder.member.role < ROLE_ADMIN || access_row_ms(&mute) > env_wall_ms(rpc->task->env) ||
+        state.archived || roster.since != 0)
+        return 0;
+    out->titles[out->groups.count] = state.title;
+    out->groups.at[out->groups.count++] = group;
+    return 0;
+}
+
+/* Look up the request's `code`. Returns ERR_NOT_FOUND if the invitation has ended, or if its
+ * creator has lost access or is no longer an administrator. A guest's invitation also needs a
+ * usable group, without which the guest could reach nobody. */
+static int find_usable(struct rpc *rpc, struct usable_invite *out)
+{
+    const struct invite *invite = &out->found.invite;
+    struct permit creator = {0};
+    out->groups = (struct invite_groups){0};
+    int err = invite_find(rpc->task, arg_text(rpc->args, "code"), &out->found);
+    if (err == 0 && invite->by.len > 0)
+        err = permit_await(rpc->task, &creator, rpc->worker, invite->by);
+    if (err != 0) return err == ERR_PERM ? ERR_NOT_FOUND : err;
+    if (!invite->by_operator && !creator.user.admin) return ERR_NOT_FOUND;
+    for (unsigned i = 0; i < invite->groups.count && err == 0; i++)
+        err = check_group(rpc, invite->groups.at[i], out);
+    bool stranded = slice_is(invite->rank, RANK_GUEST) && out->groups.count == 0;
+    return err == 0 && stranded ? ERR_NOT_FOUND : err;
+}
 
 /* Report whether the display name is taken. This is skipped for invited guests and under `org
  * visibility shared`, where the visitor must not learn who else has an account. */
@@ -53,26 +100,50 @@ static int write_organization(struct rpc *rpc, const struct invite *invite)
     return 0;
 }
 
+static void write_group(struct buf *out, const struct usable_invite *usable, unsigned index)
+{
+    out_key_string(out, "c", usable->groups.at[index].chat);
+    if (usable->titles[index].len > 0) out_key_string(out, "title", usable->titles[index]);
+}
+
 static int route_invitation(struct rpc *rpc)
 {
-    struct found_invite found;
-    struct item_view title = {0};
-    int err = invite_find(rpc->task, arg_text(rpc->args, "code"), &found);
+    struct usable_invite usable;
+    const struct invite *invite = &usable.found.invite;
+    struct item_view name = {0};
+    int err = find_usable(rpc, &usable);
+    if (err == 0 && invite->by.len > 0)
+        err = db_get(rpc->task, KEY(USER_STREAM, invite->by), slice_str(USER_NAME), &name);
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_INVALID) : err;
-    struct slice chat = found.invite.chat;
-    struct roster roster;
-    /* Do not show a group that was encrypted after the invitation was issued, because the user will
-     * not be added to it. */
-    if (chat.len > 0 && roster_read(rpc->task, chat, &roster) == 0 && roster.since != 0)
-        chat.len = 0;
-    if (found.by_name.len > 0) out_key_string(rpc->reply, "by", found.by_name);
-    if (chat.len > 0) out_key_string(rpc->reply, "c", chat);
-    if (chat.len > 0 && db_get(rpc->task, chat, slice_str(CHAT_TITLE), &title) == 0 &&
-        title.value.len > 0)
-        out_key_string(rpc->reply, "title", title.value);
-    out_key_uint(rpc->reply, "until", (uint64_t)found.invite.until_ms);
-    err = write_organization(rpc, &found.invite);
-    return err != 0 ? err : write_name_taken(rpc, &found.invite);
+    if (name.value.len > 0) out_key_string(rpc->reply, "by", name.value);
+    if (usable.groups.count > 0) write_group(rpc->reply, &usable, 0);
+    out_key(rpc->reply, "channels");
+    out_array(rpc->reply);
+    for (unsigned i = 0; i < usable.groups.count; i++) {
+        out_object(rpc->reply);
+        write_group(rpc->reply, &usable, i);
+        out_object_end(rpc->reply);
+    }
+    out_array_end(rpc->reply);
+    out_key_uint(rpc->reply, "until", (uint64_t)invite->until_ms);
+    if (invite->guest_until_ms != 0)
+        out_key_uint(rpc->reply, "guest_until", (uint64_t)invite->guest_until_ms);
+    err = write_organization(rpc, invite);
+    return err != 0 ? err : write_name_taken(rpc, invite);
+}
+
+static int route_accept(struct rpc *rpc)
+{
+    struct usable_invite usable;
+    struct slice group;
+    int err = find_usable(rpc, &usable);
+    if (err == 0) err = sign_up_accept(rpc, &usable.found, &usable.groups, &group);
+    if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_INVALID) : err;
+    if (group.len == 0)
+        return rpc_fail(rpc, FAULT_DENIED,
+                        "this invitation cannot add you to any channel: ask for a new one");
+    out_key_string(rpc->reply, "c", group);
+    return 0;
 }
 
 /* Fill in the account from the request. */
@@ -89,7 +160,7 @@ static int read_fields(struct rpc *rpc, struct account *account)
     }
     account_id(buf_bytes(seed), id);
     *account = (struct account){.user = slice_str(id),
-                                .created_via = slice_str("invitation"),
+                                .created_via = slice_str(ACCOUNT_VIA_INVITATION),
                                 .name = text_trim_name(arg_text(rpc->args, "name")),
                                 .login = text_trim(arg_text(rpc->args, "login")),
                                 .org = text_trim_name(arg_text(rpc->args, "org"))};
@@ -130,8 +201,9 @@ static int create_account(struct rpc *rpc, struct account *account, bool keyed)
 {
     struct task *task = rpc->task;
     struct slice code = arg_text(rpc->args, "code");
-    struct found_invite found;
-    int err = invite_find(task, code, &found);
+    struct usable_invite usable;
+    const struct invite *invite = &usable.found.invite;
+    int err = find_usable(rpc, &usable);
     if (err != 0) return err;
     if (account->login.len > 0) {
         /* There is no user yet, so charge the hashing to the invitation's budget. */
@@ -141,10 +213,13 @@ static int create_account(struct rpc *rpc, struct account *account, bool keyed)
         if (err != 0)
             return err == ERR_EXISTS ? rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN}) : err;
     }
-    account->by = found.invite.by;
-    account->chat = found.invite.chat;
-    account->rank = found.invite.rank;
-    err = sign_up_begin(task, &found, account);
+    account->invitation = usable.found.id;
+    account->by = invite->by;
+    account->chat = invite->groups.at[0].chat;
+    account->groups = invite_groups_encode(task, &invite->groups);
+    account->rank = invite->rank;
+    account->guest_until_ms = invite->guest_until_ms;
+    err = sign_up_begin(task, &usable.found, account);
     /* On failure, release the login, unless the request has an idempotency key. A concurrent
      * request with the same key may have succeeded, and its account needs the login. */
     if (err != 0 && err != ERR_UNKNOWN && account->login.len > 0 && !keyed)
@@ -208,6 +283,7 @@ const struct op_row JOIN_ROUTES[] = {
      .run = route_invitation,
      .fields = FIELDS(CODE_FIELD, OPTIONAL("name", STRING, "a display name to check",
                                            .max = ACCOUNT_NAME_BYTES_MAX))},
+    {.name = "/v1/invitation/accept", .run = route_accept, .fields = FIELDS(CODE_FIELD)},
     {.name = "/v1/join",
      .guards = GUARD_PUBLIC,
      .audit_when = "a sign-up",

@@ -67,43 +67,47 @@ static int set_up(struct task *task, struct worker *worker, struct slice user, s
     return err != 0 ? err : call_as(task, worker, user, "org.set", buf_bytes(fields));
 }
 
-/* Make the user join the chat, or let `inviter` add them. Returns ERR_PERM if that is refused, or
- * if they have left it. */
-static int enter(struct task *task, const struct intent *intent, struct slice chat,
-                 struct slice inviter)
+int welcome_check_member(struct task *task, struct slice user, struct invite_group group)
 {
-    struct slice user = slice_from(intent->stream, strlen(USER_STREAM));
     struct item_view item;
     struct listing listing;
-    int err = db_get(task, intent->stream, KEY(USER_CHAT, chat), &item);
+    int err = db_get(task, KEY(USER_STREAM, user), KEY(USER_CHAT, group.chat), &item);
     if (err != 0) return err;
-    if (listing_decode(item.value, &listing) == 0) return listing.member ? 0 : ERR_PERM;
+    if (listing_decode(item.value, &listing) != 0) return ERR_NOT_FOUND;
+    return listing.member ? 0 : listing.seq > group.last ? ERR_PERM : ERR_NOT_FOUND;
+}
+
+/* Make the user join the group, or let group.by add them. Returns ERR_PERM if that is refused, or
+ * if they have left it. */
+static int enter(struct task *task, struct worker *worker, struct slice user,
+                 struct invite_group group)
+{
+    int err = welcome_check_member(task, user, group);
+    if (err != ERR_NOT_FOUND) return err;
     struct buf *fields = task_buf(task);
     out_object(fields);
-    out_key_string(fields, "c", chat);
-    if (inviter.len > 0) {
+    out_key_string(fields, "c", group.chat);
+    if (group.by.len > 0) {
         out_key(fields, "users");
         out_array(fields);
         out_string(fields, user);
         out_array_end(fields);
     }
     out_object_end(fields);
-    return inviter.len > 0 ? call_as(task, intent->worker, inviter, "chat.add", buf_bytes(fields))
-                           : call_as(task, intent->worker, user, "chat.join", buf_bytes(fields));
+    return group.by.len > 0 ? call_as(task, worker, group.by, "chat.add", buf_bytes(fields))
+                            : call_as(task, worker, user, "chat.join", buf_bytes(fields));
 }
 
-static int enter_invited_group(struct task *task, const struct intent *intent, struct slice *group)
+int welcome_enter_groups(struct task *task, struct worker *worker, struct slice user,
+                         const struct invite_groups *groups, struct slice *first)
 {
-    struct item_view account;
-    int err = db_get(task, intent->stream, slice_str(USER_ACCOUNT), &account);
-    struct reader r = reader_of(account.value);
-    (void)read_u64(&r); /* Skip the account's creation time and source. */
-    (void)read_slice(&r, ID_BYTES_MAX);
-    struct slice inviter = read_slice(&r, ID_BYTES_MAX), chat = read_slice(&r, CHAT_BYTES_MAX);
-    if (err != 0 || r.failed || inviter.len == 0 || chat.len == 0) return err;
-    err = enter(task, intent, chat, inviter);
-    if (err == 0) *group = chat;
-    return err == ERR_PERM ? 0 : err;
+    int err = 0;
+    for (unsigned i = 0; i < groups->count; i++) {
+        int result = enter(task, worker, user, groups->at[i]);
+        if (result == 0 && first->len == 0) *first = groups->at[i].chat;
+        if (err == 0 && result != ERR_PERM) err = result;
+    }
+    return err;
 }
 
 static int run_steps(struct task *task, const struct intent *intent, struct slice name,
@@ -115,11 +119,15 @@ static int run_steps(struct task *task, const struct intent *intent, struct slic
     out->setup_failed = err != 0;
     if (err == 0 || err == ERR_PERM) err = org_profile_read(task, &org);
     for (unsigned i = 0; i < org.channels_count; i++) {
-        int result = enter(task, intent, org.channels[i], slice_str(""));
+        int result =
+            enter(task, intent->worker, user, (struct invite_group){.chat = org.channels[i]});
         if (result == 0 && out->channel.len == 0) out->channel = org.channels[i];
         if (err == 0 && result != ERR_PERM) err = result;
     }
-    int result = enter_invited_group(task, intent, &out->group);
+    struct account_origin origin;
+    int result = account_origin_read(task, user, &origin);
+    if (result == 0)
+        result = welcome_enter_groups(task, intent->worker, user, &origin.groups, &out->group);
     return err != 0 ? err : result;
 }
 

@@ -32,6 +32,7 @@ static void write_user(struct rpc *rpc, const struct person_view *user)
     if (user->name != NULL) out_key_string(out, "name", slice_str(user->name));
     if (user->login != NULL) out_key_string(out, "login", slice_str(user->login));
     out_key_string(out, "rank", slice_str(role));
+    if (user->guest_until_ms > 0) out_key_uint(out, "guest_until", (uint64_t)user->guest_until_ms);
     out_key_bool(out, "active", !user->off);
     out_key_bool(out, "ldap", user->ldap);
     if (user->joined_ms > 0) out_key_uint(out, "joined", (uint64_t)user->joined_ms);
@@ -185,8 +186,18 @@ static int op_user_role(struct rpc *rpc)
      * harmless. */
     if (own && strcmp(role, RANK_ADMIN) == 0)
         return rpc_bad_field(rpc, "user", "is an administrator already");
+    struct user_state state = user_state_role(rpc->task, role);
+    const char *how = role;
+    if (arg_given(rpc->args, "guest_until")) {
+        int64_t until_ms = arg_number(rpc->args, "guest_until");
+        if (strcmp(role, RANK_GUEST) != 0 || own)
+            return rpc_bad_field(rpc, "guest_until", "needs another user and the rank guest");
+        if (until_ms != 0 && until_ms <= env_wall_ms(rpc->task->env))
+            return rpc_bad_field(rpc, "guest_until", "must be in the future, or 0");
+        how = user_state_guest_until(rpc->task, &state, until_ms);
+    }
     if (own) return resign(rpc, role);
-    return change_user(rpc, role, user_state_role(rpc->task, role), strcmp(role, RANK_ADMIN) == 0);
+    return change_user(rpc, how, state, strcmp(role, RANK_ADMIN) == 0);
 }
 
 static int op_user_deactivate(struct rpc *rpc)
@@ -239,7 +250,10 @@ const struct op_row ADMIN_USER_OPS[] = {
              "operator can demote another administrator.",
      .fields = FIELDS(REQUIRED("user", USER, "the user"),
                       REQUIRED("rank", CHOICE, "`admin`, `member` or [`guest`](PROTOCOL.md#guests)",
-                               CHOICES(ROLES_BY_NAME))),
+                               CHOICES(ROLES_BY_NAME)),
+                      OPTIONAL("guest_until", TIME,
+                               "when the guest's access ends, or 0 for never. By default, a guest "
+                               "keeps their end date, and any other role removes it")),
      .answers = NO_FIELDS,
      .example = "{\"user\":\"mallory\",\"rank\":\"member\"}",
      .answer = "{}"},

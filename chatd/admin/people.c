@@ -20,15 +20,11 @@ enum {
 static const struct {
     const char *prefix;
     uint32_t count;
-} PARTS[] = {{USER_NAME, 1},
-             {LOGIN_STREAMS, LOGIN_ROWS_MAX},
-             {USER_RANK, 1},
-             {USER_GUEST, 1},
-             {USER_OFF, 1},
-             {USER_ACCOUNT, 1},
-             {USER_SILENCE, 1},
-             {USER_SEEN, 1},
-             {USER_DEVICE, ACCESS_DEVICES_MAX}};
+} PARTS[] = {{USER_NAME, 1},        {LOGIN_STREAMS, LOGIN_ROWS_MAX},
+             {USER_RANK, 1},        {USER_GUEST, 1},
+             {USER_LEASE_GUEST, 1}, {USER_OFF, 1},
+             {USER_ACCOUNT, 1},     {USER_SILENCE, 1},
+             {USER_SEEN, 1},        {USER_DEVICE, ACCESS_DEVICES_MAX}};
 
 static void apply_attribute(struct person_view *person, const struct item_view *item)
 {
@@ -42,6 +38,7 @@ static void apply_attribute(struct person_view *person, const struct item_view *
     if (slice_starts(item->key, LOGIN_MANAGED)) person->ldap = true;
     if (slice_is(item->key, USER_RANK)) person->admin = slice_is(item->value, RANK_ADMIN);
     if (slice_is(item->key, USER_GUEST)) person->guest = true;
+    if (slice_is(item->key, USER_LEASE_GUEST)) person->guest_until_ms = time_ms;
     if (slice_is(item->key, USER_OFF)) person->off = true;
     if (slice_is(item->key, USER_ACCOUNT)) person->joined_ms = time_ms;
     if (slice_is(item->key, USER_SILENCE)) person->silent_ms = time_ms;
@@ -214,7 +211,7 @@ static bool view_matches(const struct search *search, const char *name, struct s
 }
 
 /* Drop the entries that fail the name match or wanted->checks. This takes at most one read per
- * entry, whereas loading a struct person_view takes nine. */
+ * entry, whereas loading a struct person_view takes ten. */
 static int filter_page(struct search *search, struct page *page)
 {
     const struct people_query *wanted = search->wanted;

@@ -17,10 +17,11 @@ struct person_view {
     /* The user's stream exists: they have logged in, or an operator changed them. */
     bool known;
     bool admin, guest, off;
-    bool ldap;         /* The account is linked to the company directory. */
-    int64_t joined_ms; /* When their account was created; 0 if they have none. */
-    int64_t seen_ms;   /* When they were last online; 0 if never. */
-    int64_t silent_ms; /* When the user's silence expires; 0 if they are not silenced. */
+    bool ldap;              /* The account is linked to the company directory. */
+    int64_t joined_ms;      /* When their account was created; 0 if they have none. */
+    int64_t seen_ms;        /* When they were last online; 0 if never. */
+    int64_t silent_ms;      /* When the user's silence expires; 0 if they are not silenced. */
+    int64_t guest_until_ms; /* When a guest's access ends; 0 if it does not. */
 };
 
 /* Read the details of `count` users. The caller sets the `id` of each element of `people`. */

@@ -16,12 +16,17 @@ struct user_state {
     /* The change hides or shows the user's encryption devices, so the rosters of their encrypted
      * chats must be updated. */
     bool fences;
+    /* Replace the time at which a guest's access ends. If `guest_until_ms` is 0, it never does. */
+    bool sets_guest_until;
+    int64_t guest_until_ms;
 };
 
 /* Build the change that sets a role, or that activates or deactivates the user. `role` is
  * RANK_ADMIN, RANK_MEMBER or RANK_GUEST. */
 struct user_state user_state_role(struct task *task, const char *role);
 struct user_state user_state_active(struct task *task, bool active);
+/* Give the role RANK_GUEST an end date, or remove it with 0. Returns a description of the role. */
+const char *user_state_guest_until(struct task *task, struct user_state *state, int64_t until_ms);
 
 /* Add `state` to `txn` and commit it. Returns like intent_commit. */
 MUST_CHECK int user_state_commit(struct db_txn *txn, const struct user_state *state);

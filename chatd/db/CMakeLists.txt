@@ -1,5 +1,6 @@
 target_sources(parley_chat PRIVATE
   access_rows.c
+  accounts/origin.c
   audit.c
   bulk/batch.c
   chat_codec.c

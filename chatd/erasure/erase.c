@@ -186,19 +186,12 @@ static int erase_from_user_groups(struct task *task, struct slice user)
     return err != 0 ? err : purge_attribute_history(task, slice_str(USERGROUPS_STREAM));
 }
 
-/* Delete the invitations that the user created. They no longer work, but have the user's notes. */
+/* Revoke the user's invitations, and purge them, because they have the user's notes. This reads the
+ * account, so the table lists the invitations before the user's own stream. */
 static int erase_invitations(struct task *task, struct slice user)
 {
-    struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
-    struct invite invite;
-    struct slice rows;
-    int err = invites_read(task, &rows);
-    for (struct item_view item; err == 0 && next_item(&rows, &item);)
-        if (invite_decode(item.value, &invite) == 0 && !invite.by_operator &&
-            slice_equal(invite.by, user))
-            db_drop(txn, item.key);
-    if (txn->txn.sets_count > 0) err = sync_commit(txn);
-    return err != 0 ? err : purge_attribute_history(task, txn->txn.stream);
+    int err = invites_revoke_for(task, user);
+    return err != 0 ? err : purge_attribute_history(task, slice_str(INVITES_STREAM));
 }
 
 /* Remove the user's encryption identity and devices. roster_fence must run before the attributes

@@ -118,7 +118,8 @@ static const struct intent_kind UNDELETION_INTENT = {"undeletion", .run = finish
 /* ---- the tables ---- */
 
 static const struct intent_kind *const KINDS[] = {
-    &ACTIVATION_INTENT,     /* To the people directory, and the rosters of encrypted chats. */
+    &ACCEPTANCE_INTENT,     /* From a redeemed invitation to an existing user's groups. */
+    &ACTIVATION_INTENT,     /* To the directory, encrypted chats' rosters, and invitations. */
     &BLOCK_INTENT,          /* To the direct chat. */
     &BOT_REMOVAL_INTENT,    /* To the bot's groups. */
     &BOT_SETUP_INTENT,      /* Removes a bot whose setup was interrupted. */

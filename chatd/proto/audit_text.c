@@ -42,6 +42,7 @@ static const struct line {
     {"user.role", "admin, ", "became an administrator {how}"},
     {"user.role", "member, ", "became a regular member {how}"},
     {"user.role", "admin", "made {on} an administrator"},
+    {"user.role", "guest ", "made {on} a guest {how}"},
     {"user.role", "guest", "made {on} a guest"},
     {"user.role", "member", "made {on} a regular member"},
     {"user.silence", "no longer", "unmuted {on}"},

@@ -2,6 +2,7 @@
 #include "chatd/provision/managed.h"
 
 #include "chatd/accounts/account.h"
+#include "chatd/accounts/invite.h"
 #include "chatd/accounts/reset_link.h"
 #include "chatd/admin/identity.h"
 #include "chatd/admin/user_state.h"
@@ -341,6 +342,7 @@ static void put_state(struct db_txn *txn, const struct managed_account *account,
     struct user_state state = user_state_role(txn->task, managed_role_name(role));
     for (size_t i = 0; (changes & CHANGE_ROLE) && i < ARRAY_COUNT(state.sets); i++)
         db_put(txn, state.sets[i]);
+    if ((changes & CHANGE_ROLE) && state.sets_guest_until) lease_drop(txn, LEASE_GUEST);
     if (changes & CHANGE_ACTIVATE) db_drop(txn, slice_str(USER_OFF));
     if (changes & CHANGES_OF_LEAVER) {
         struct buf *off = task_buf(txn->task);
@@ -439,6 +441,8 @@ int managed_update(struct task *task, const struct managed_account *account,
     if (err == 0 && logs_out) err = end_logins(task, user);
     if (err == 0 && (changes & (CHANGE_DEACTIVATE | CHANGE_ACTIVATE | CHANGE_FINISH)))
         err = roster_fence_account(task, user);
+    if (err == 0 && (changes & (CHANGE_DEACTIVATE | CHANGE_FINISH)))
+        err = invites_revoke_for(task, user);
     return err != 0 ? err : finish(txn);
 }
 

@@ -369,6 +369,7 @@ static const struct op_object OBJECTS[] = {
      FIELDS(ALWAYS("u", "user", "the user"), MAYBE("name", "string", "their display name"),
             MAYBE("login", "string", "the name or email address that they log in with"),
             ALWAYS("rank", "string", "their role: `admin`, `member` or `guest`"),
+            MAYBE("guest_until", "time", "when a guest's access ends, or has ended"),
             ALWAYS("active", "bool", "`false` if they are deactivated"),
             ALWAYS("ldap", "bool", "whether the account is linked to the company directory"),
             MAYBE("joined", "time", "when their Parley account was created, if they have one"),
@@ -464,7 +465,9 @@ static const struct op_object OBJECTS[] = {
      FIELDS(
          ALWAYS("id", "string", "its id, for `invite.end`"),
          MAYBE("by", "user", "the user who created the invitation; missing if an operator did"),
-         MAYBE("c", "chat", "the group that invited users join"),
+         MAYBE("c", "chat", "the first of `channels`"),
+         ALWAYS("channels", "chat[]", "the groups that invited users join"),
+         MAYBE("guest_until", "time", "when the invited guests' access ends"),
          MAYBE("rank", "string", "the invited users' role in the organization: `admin` or `guest`"),
          MAYBE("note", "string", "its creator's note"),
          ALWAYS("left", "int", "the number of remaining uses"),

@@ -31,6 +31,7 @@ static void put_role(struct db_txn *txn, const struct oidc_call *call, bool crea
     if (role.sets_guest)
         db_set_or_drop(txn, slice_str(USER_GUEST),
                        role.guest ? db_time(txn->task, call->now_ms) : none);
+    if (role.sets_guest && !role.guest) lease_drop(txn, LEASE_GUEST);
 }
 
 /* If the userinfo endpoint is down at sign-up, the account gets the OIDC subject as its login and

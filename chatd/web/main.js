@@ -11,7 +11,7 @@ import { showFramed } from './app/frame.js';
 import { decryptPushesFor, registerServiceWorker } from './app/offline.js';
 import { watchPolicy } from './app/stale_policy.js';
 import { confirmAddress } from './auth/confirm_email.js';
-import { askAnother, join, userOfCookie } from './auth/join.js';
+import { useInvitation, userOfCookie } from './auth/join.js';
 import { Login } from './auth/login.js';
 import { leaving } from './auth/sign_out.js';
 import { askSwitch, signInText } from './auth/signin.js';
@@ -118,11 +118,9 @@ async function loadLoginPage() {
     return null;
 }
 
-/* Whether an invitation made an account. */
-async function comeIn(invitation) {
-    const wanted = login.user === null || (await askAnother());
-    const user = wanted ? await join(invitation) : null;
-    login.answerInvitation();
+/* Whether an invitation made an account, or added one to its channels. */
+async function comeIn() {
+    const user = await useInvitation(login);
     if (user !== null) enterAs(user);
     return user !== null;
 }
@@ -162,7 +160,7 @@ async function main() {
         const user = await userOfCookie(login);
         if (user !== null) login.enter(user, '');
     }
-    if (login.invitation !== null && (await comeIn(login.invitation))) return;
+    if (login.invitation !== null && (await comeIn())) return;
     if (login.reset !== null && (await comeBack(login.reset))) return;
     if (login.qr !== null && (await comeByQr(login.qr))) return;
     if (login.user === null) {

@@ -25,6 +25,7 @@ enum {
     LEVEL_REQUESTS = 15,       /* Transactions may have a `request`. */
     LEVEL_REVOKE_EDITS = 15,   /* Revocations and tombstones list edits. */
     LEVEL_GROUP_CHANNELS = 15, /* A user group has channels, or a group of the provider. */
+    LEVEL_INVITE_TERMS = 15,   /* An invitation has several groups, or a guest has an end date. */
 
     LEVEL_FLOOR = 14, /* The highest level of the previous release. */
     LEVEL_MAX = 15,

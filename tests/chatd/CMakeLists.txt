@@ -450,6 +450,11 @@ virtual_test(burst_test parley_chat
   lib/people.c
   timing/burst_test.c
   timing/scene.c)
+virtual_test(invitation_test parley_chat
+  lib/browser.c
+  lib/people.c
+  timing/invitation_test.c
+  timing/scene.c)
 virtual_test(expiry_test parley_chat
   lib/browser.c
   lib/people.c

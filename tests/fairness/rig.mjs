@@ -102,11 +102,11 @@ export class Rig {
     }
 
     /* A new user with an account and a cookie, and a password if they have a login. */
-    account(login) {
+    account(login, code = this.code) {
         const name = `Account ${++this.#users}`;
         const password = login && PASSWORD;
         return userAt(this.cluster.origin()).signIn('join', {
-            code: this.code,
+            code,
             name,
             login,
             password,

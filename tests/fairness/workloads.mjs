@@ -519,7 +519,8 @@ const admin = { as: 'admin' };
 const onAnotherAccount = (op, fields = {}) => ({
     ...admin,
     async run(f) {
-        const other = await f.rig.account();
+        // A deactivation revokes the account's invitation, so it gets one of its own.
+        const other = await f.rig.account(undefined, await f.rig.cluster.invite());
         other.close();
         await f.requests(op, { user: other.id, ...fields });
     },
@@ -729,9 +730,14 @@ const ROUTES = {
             f.repeat(64, () => f.user.fetch('GET', photo));
         },
     },
+    '/v1/avatar': fetched('/v1/avatar?user=nobody&url=none'),
     '/v1/ways': posted('ways'),
     '/v1/challenge': posted('challenge'),
     '/v1/invitation': posted('invitation', (f) => ({ code: f.rig.code })),
+    '/v1/invitation/accept': posted('invitation/accept', (f) => ({ code: f.rig.code }), {
+        ...account,
+        expect: 'DENIED',
+    }),
     '/v1/join': {
         expect: 'TAKEN',
         async run(f) {

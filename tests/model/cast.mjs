@@ -6,8 +6,8 @@ import { takeTour } from './tour.mjs';
 
 export async function assembleCast(t) {
     const person = (name) => addTokenUser(t, name);
-    const account = async (rank) =>
-        t.do('join', { invitation: await t.do('parley invite', { rank, chat: null }) });
+    const account = async (rank, chat = null) =>
+        t.do('join', { invitation: await t.do('parley invite', { rank, chat }) });
 
     await t.do('scripted lives');
     const boss = await person('boss');
@@ -20,7 +20,10 @@ export async function assembleCast(t) {
         t.random.shuffle(people);
     const sso = await t.do('single sign-on', { user: null });
     const bot = await t.do('bot.add', { user: boss });
-    const guests = t.features.has('guests') ? [await account('guest')] : [];
+    const lobby = await t.do('chat.new', { user: boss, users: [], settings: {} });
+    const guests = t.features.has('guests') ? [await account('guest', lobby)] : [];
+    const invitation = await t.do('parley invite', { rank: 'member', chat: lobby });
+    await t.do('accept an invitation', { user: people[1], invitation });
 
     const founders = [admin, reader, blocked, banned, silenced, deactivated, erased, sso, bot];
     const chat = await t.do('chat.new', {

@@ -9,6 +9,7 @@ const EMPTY_PAGES_MAX = 100; // The server examines 1,000 users for each.
  * @property {string} [name]
  * @property {string} [login]
  * @property {'admin' | 'member' | 'guest'} rank
+ * @property {number} [guest_until] - when a guest's access ends
  * @property {boolean} active
  * @property {boolean} [ldap] - the account is linked to the company directory
  * @property {number} [joined]
@@ -62,9 +63,13 @@ export class Admin {
         }
     }
 
-    /** @param {string} user @param {Account['rank']} rank */
-    async setRole(user, rank) {
-        await this.client.session.request('user.role', { user, rank });
+    /**
+     * @param {string} user
+     * @param {Account['rank']} rank
+     * @param {number} [guestUntil] - when a guest's access ends, or 0 for never
+     */
+    async setRole(user, rank, guestUntil) {
+        await this.client.session.request('user.role', { user, rank, guest_until: guestUntil });
     }
 
     /** @param {string} user @param {boolean} active */

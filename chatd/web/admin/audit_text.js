@@ -8,7 +8,9 @@ function roleText({ on, how: said }) {
     if (how && rank === 'admin') return t('Became an administrator {how}', { how });
     if (how) return t('Became a regular member {how}', { how });
     if (rank === 'admin') return t('Made {on} an administrator', { on });
-    if (rank === 'guest') return t('Made {on} a guest', { on });
+    // What follows is the end date, in the words of the server.
+    if (rank.startsWith('guest'))
+        return t('Made {on} a guest', { on }) + rank.slice('guest'.length);
     return t('Made {on} a regular member', { on });
 }
 

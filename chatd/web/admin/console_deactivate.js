@@ -8,6 +8,9 @@ function confirmation(who, links, owned) {
     /** @type {{revoke: boolean} | null} */
     let answer = null;
     const warning = html`<p>
+            ${t('The invitation link that they joined with and any links that they created will be revoked.')}
+        </p>
+        <p>
             ${tn('{n} invitation link is active. Anyone who has it can join with a new account.', '{n} invitation links are active. Anyone who has one can join with a new account.', links)}
         </p>
         <label class="check">

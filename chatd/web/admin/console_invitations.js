@@ -1,7 +1,9 @@
 /* console_invitations.js -- the invitation links that are still valid. */
 
 import {
+    accessEnd,
     busy,
+    channelsOf,
     dateAndTime,
     emptyState,
     glyph,
@@ -32,7 +34,7 @@ export function invitationsScreen(app) {
     };
     /** @param {Invite} invitation */
     const row = (invitation) => {
-        const { id, by, c, rank, note, left, until } = invitation;
+        const { id, by, rank, note, left, until } = invitation;
         const revoke = async () => {
             await client.session.request('invite.end', { id });
             list.remove(invitation);
@@ -50,7 +52,8 @@ export function invitationsScreen(app) {
             ),
             [
                 by ? t('by {who}', { who: labeledName(client, by) }) : t('from the command line'),
-                c && placeName(client, c),
+                ...channelsOf(invitation).map((c) => placeName(client, c)),
+                accessEnd(invitation.guest_until),
                 note,
             ],
             html`<button

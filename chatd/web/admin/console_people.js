@@ -2,6 +2,7 @@
 
 import { confirmDeactivation } from './console_deactivate.js';
 import { loginDialog, logOutDialog } from './console_identity.js';
+import { accessEnd, endDateField, endTime, form, showDialog } from './console_kit.js';
 import { chooseDialog, dateAndTime, emptyState, glyph } from './console_kit.js';
 import { html, inviteDialog, mayReset, nothing, portrait, resetDialog } from './console_kit.js';
 import { labeledName, repeat, showMenu, silenceMenu, t, toast } from './console_kit.js';
@@ -17,6 +18,7 @@ import { Totals } from './console_totals.js';
 async function setRole({ app, totals, selection }, user, rank) {
     await app.client.admin.setRole(user.u, rank);
     totals.apply(user, { rank });
+    if (rank !== 'guest') user.guest_until = undefined;
     app.client.people.want(user.u);
     if (rank === 'admin') selection.set([user], false);
 }
@@ -26,6 +28,19 @@ async function setActive({ app, totals }, user, active) {
     await app.client.admin.setActive(user.u, active);
     totals.apply(user, { active });
     app.client.people.want(user.u);
+}
+
+/** @param {App} app @param {Account} user */
+function endDateDialog(app, user) {
+    /** @param {Record<string, string>} fields */
+    const save = async ({ end }) => {
+        await app.client.admin.setRole(user.u, 'guest', endTime(end));
+        user.guest_until = endTime(end);
+        dialog.close();
+        app.draw();
+    };
+    const field = endDateField(app.client.now(), user.guest_until);
+    const dialog = showDialog(t('Set end date'), () => form(field, t('Save'), save));
 }
 
 /** These also work for a deactivated user. @param {App} app @param {Account} user */
@@ -76,6 +91,7 @@ function actionsFor(people, user) {
         role('admin', t('Make administrator'), promotion),
         role('member', t('Make member')),
         role('guest', t('Make guest')),
+        user.rank === 'guest' && { label: t('Set end date'), act: () => endDateDialog(app, user) },
         mayReset(client, user.u) && {
             label: t('Reset password'),
             act: () => resetDialog(client, user.u),
@@ -147,7 +163,10 @@ function row(people, user) {
                 </div>
             </div>
         </td>
-        <td>${role}</td>
+        <td>
+            ${role}
+            <div class="quiet-text">${accessEnd(user.guest_until)}</div>
+        </td>
         <td class="console-wide quiet-text">${joined && dateAndTime(joined)}</td>
         <td class="console-wide quiet-text">
             ${online ? t('online') : seen ? dateAndTime(seen) : t('Never')}

@@ -3,7 +3,7 @@
 import { html, nothing } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
 
-import { t, tn } from '../i18n/i18n.js';
+import { list, t, tn } from '../i18n/i18n.js';
 import { whyNot } from '../ui/errors.js';
 import {
     copyField,
@@ -16,24 +16,53 @@ import {
     status,
 } from '../ui/forms.js';
 import { showDialog } from '../ui/kit.js';
-import { untilTime } from '../ui/time.js';
+import { dateAndTime, untilTime } from '../ui/time.js';
 import { ownChannels } from '../users/chat_label.js';
 import { labeledName } from '../users/names.js';
 
 const PEOPLE_MAX = 1000; // As the server takes them.
 const DAYS_MAX = 365;
+const CHANNELS_MAX = 20;
 
 /**
  * @typedef {object} Invite - as `invites` tells it
  * @property {string} id
  * @property {string} [by] - missing: an operator
  * @property {string} [c]
+ * @property {string[]} [channels] - version 0.5 returns only `c`
+ * @property {number} [guest_until]
  * @property {string} [rank]
  * @property {string} [note]
  * @property {number} left
  * @property {number} made
  * @property {number} until
  */
+
+/** @param {Invite} invite */
+export const channelsOf = ({ c, channels }) => channels ?? (c ? [c] : []);
+
+/** @param {number | undefined} time - when a guest's access ends */
+export const accessEnd = (time) =>
+    time ? t('Access ends {time}', { time: dateAndTime(time) }) : '';
+
+/** @param {number} time */
+const dayOf = (time) => new Date(time).toLocaleDateString('sv'); // Swedish dates are ISO 8601.
+
+/** An optional field named `end`. @param {number} now @param {number} [current] */
+export const endDateField = (now, current) =>
+    labeled(
+        t('Last day of access (optional)'),
+        html`<input
+            type="date"
+            name="end"
+            min=${dayOf(now)}
+            max="9999-12-31"
+            value=${current ? dayOf(current) : ''}
+        />`,
+    );
+
+/** Returns 0 if the field is empty. @param {string | undefined} end - from an endDateField() */
+export const endTime = (end) => (end ? new Date(`${end}T23:59`).getTime() : 0);
 
 /** @param {import('../../js/client.js').Client} client @param {string | null} c - a group that they enter */
 export async function inviteDialog(client, c = null) {
@@ -46,7 +75,7 @@ export async function inviteDialog(client, c = null) {
             /** @type {Invite[]} */
             const all = (await client.session.request('invites', {})).invites;
             invites = all
-                .filter((one) => c === null || one.c === c)
+                .filter((one) => c === null || channelsOf(one).includes(c))
                 .sort((a, b) => b.made - a.made);
             note = '';
         } catch (refusal) {
@@ -55,9 +84,17 @@ export async function inviteDialog(client, c = null) {
         dialog.draw();
     };
     /** @param {Record<string, string>} values */
-    const create = async ({ uses, days, rank, channel }) => {
-        const fields = { uses: Number(uses), days: Number(days), c: c ?? (channel || undefined) };
-        const { code } = await client.session.request('invite.new', { ...fields, rank });
+    const create = async ({ uses, days, rank, end, ...checked }) => {
+        const [first, ...channels] = c === null ? Object.keys(checked) : [c];
+        if (rank && !first) throw { msg: t('Choose at least one channel for guests.') };
+        const { code } = await client.session.request('invite.new', {
+            uses: Number(uses),
+            days: Number(days),
+            c: first,
+            channels: channels.length > 0 ? channels : undefined,
+            rank,
+            guest_until: (rank && endTime(end)) || undefined,
+        });
         link = `${location.origin}/#join=${code}`;
         offerCopy(dialog);
         await load();
@@ -108,26 +145,43 @@ function inviteFields(client, offersChannel) {
             label,
             html`<input type="number" name=${name} value=${value} min="1" max=${max} required />`,
         );
+    /** @param {any} event */
+    const showEnd = ({ target }) => {
+        target.form.querySelector('.guest-end').hidden = target.form.end.disabled = !target.checked;
+    };
     const guests = html`<div>
-        <label class="check">
-            <input type="checkbox" role="switch" name="rank" value="guest" />
-            <span>${t('Invite as guests')}</span>
-        </label>
-        ${hint(t('Guests see only the channels they are added to and the people in them.'))}
-    </div>`;
-    const channel = html`<select name="channel">
-        <option value="">${t('No other channel')}</option>
-        ${ownChannels(client).map(([c, name]) => html`<option value=${c}>${name}</option>`)}
-    </select>`;
+            <label class="check">
+                <input type="checkbox" role="switch" name="rank" value="guest" @change=${showEnd} />
+                <span>${t('Invite as guests')}</span>
+            </label>
+            ${hint(t('Guests see only the channels they are added to and the people in them.'))}
+        </div>
+        <div class="guest-end" hidden>${endDateField(client.now())}</div>`;
+    /** @param {any} event */
+    const limit = ({ currentTarget }) => {
+        const full = currentTarget.querySelectorAll(':checked').length >= CHANNELS_MAX;
+        for (const box of currentTarget.elements) box.disabled = full && !box.checked;
+    };
+    const choices = offersChannel ? ownChannels(client) : [];
+    /** @param {[string, string]} channel */
+    const choice = ([c, name]) =>
+        html`<label class="check"><input type="checkbox" name=${c} /><bdi>${name}</bdi></label>`;
+    const channels = html`<fieldset class="invite-channels" @change=${limit}>
+        <legend>${t('Add them to')}</legend>
+        ${repeat(choices, ([c]) => c, choice)}
+    </fieldset>`;
     return html`<div class="amounts">
             ${amount(t('Number of people'), 'uses', 10, PEOPLE_MAX)}
             ${amount(t('Days until it expires'), 'days', 7, DAYS_MAX)}
         </div>
-        ${offersChannel ? labeled(t('Add them to'), channel) : nothing} ${guests}`;
+        ${choices.length > 0 ? channels : nothing} ${guests}`;
 }
 
 /** Returns the two lines of its row. @param {import('../../js/client.js').Client} client @param {Invite} invite @param {string | null} here */
-function describe(client, { by, c, rank, note, left, until }, here) {
+function describe(client, invite, here) {
+    const { by, rank, note, left, until } = invite;
+    const others = channelsOf(invite).filter((c) => c !== here);
+    const group = list(others.map((c) => client.title(c) ?? t('Channel')));
     const time = untilTime(until, client.now());
     const text = tn('For {n} person, expires {time}', 'For {n} people, expires {time}', left, {
         time,
@@ -135,9 +189,10 @@ function describe(client, { by, c, rank, note, left, until }, here) {
     const maker = by ? t('by {who}', { who: labeledName(client, by) }) : t('from the command line');
     const about = [
         by === client.me ? '' : maker,
-        c && c !== here ? t('to {group}', { group: client.title(c) ?? t('Channel') }) : '',
+        group ? t('to {group}', { group }) : '',
         rank === 'admin' ? t('Role: {role}', { role: t('Administrator') }) : '',
         rank === 'guest' ? t('Role: {role}', { role: t('Guest') }) : '',
+        accessEnd(invite.guest_until),
         note,
     ];
     return [text, about.filter(Boolean).join(' \u00b7 ')];

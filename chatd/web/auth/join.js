@@ -2,8 +2,9 @@
 
 import { html } from 'lit-html';
 
-import { t } from '../i18n/i18n.js';
-import { chooseDialog } from '../ui/dialogs.js';
+import { list, t } from '../i18n/i18n.js';
+import { chooseDialog, toast } from '../ui/dialogs.js';
+import { whyNot } from '../ui/errors.js';
 import { post } from './api.js';
 import { canReturn } from './password.js';
 import { askWithCard, refusedLinkCard } from './signin.js';
@@ -12,7 +13,7 @@ import { askWithCard, refusedLinkCard } from './signin.js';
 /** @import { Login } from './login.js' */
 
 /* Who is signed in and opens an invitation has mostly opened an old link again. */
-export function askAnother() {
+function askAnother() {
     return chooseDialog(
         t('You are already logged in. Create another account with this invitation?'),
         t('Create another account'),
@@ -20,16 +21,48 @@ export function askAnother() {
     );
 }
 
+/** The titles of an invitation's channels. @param {import('./join_card.js').Invitation} invitation */
+export const channelTitles = ({ channels, title }) =>
+    list((channels ?? [{ title }]).flatMap((channel) => channel.title ?? []));
+
 /**
- * Ask for a name and make an account; the browser has a cookie then. The user's id, or null for who
- * has an account already.
- * @param {{code: string}} invitation
+ * Creates an account with the tab's invitation, or adds the user who is logged in to its channels.
+ * @param {Login} login
+ * @returns {Promise<string | null>} the user, if the page must be loaded again for them
  */
-export async function join(invitation) {
-    const [found, screen] = await Promise.all([
-        post('invitation', { code: invitation.code }).catch((why) => why),
-        import('./join_card.js').catch(() => null),
-    ]);
+export async function useInvitation(login) {
+    const { invitation, user: known } = login;
+    if (invitation.existing && known === null) return null;
+    const found = await post('invitation', { code: invitation.code }).catch((why) => why);
+    // Accepting needs a cookie, which users with a token do not have.
+    const accepts = known !== null && found.c && login.token(known) === '';
+    let user = null;
+    if (accepts) user = (await accept(found, invitation)) ? known : null;
+    else if (known === null || (!invitation.existing && (await askAnother())))
+        user = await join(found, invitation);
+    if (user === null && known === null && found.c) login.deferInvitation(invitation);
+    else login.answerInvitation();
+    return user;
+}
+
+/** Returns whether the user joined. @param {any} found @param {{code: string, existing?: boolean}} invitation */
+async function accept(found, { code, existing }) {
+    const group = channelTitles(found) || t('Channel');
+    const question = t('You have been invited to \u201c{group}\u201d.', { group });
+    if (!existing && !(await chooseDialog(question, t('Join'), t('Cancel')))) return false;
+    const joined = await post('invitation/accept', { code }).catch((why) => toast(whyNot(why)));
+    if (joined?.c) history.replaceState(history.state, '', `#chat=${joined.c}`);
+    return Boolean(joined?.c);
+}
+
+/**
+ * Asks for a name and creates an account, after which the browser has a cookie.
+ * @param {any} found - the response of `/v1/invitation`, or its error
+ * @param {{code: string}} invitation
+ * @returns {Promise<string | null>} the new user, or null if the person already has an account
+ */
+async function join(found, invitation) {
+    const screen = await import('./join_card.js').catch(() => null);
     if (!screen) found.msg ??= t('The connection was lost.');
     return askWithCard((enter) => {
         if (screen && !found.msg) return new screen.JoinCard(found, invitation, enter).root;

@@ -10,7 +10,8 @@ import { copyField } from '../ui/forms.js';
 import { glyph } from '../ui/kit.js';
 import { checkBytes, LOGIN_BYTES_MAX, NAME_BYTES_MAX } from '../ui/length_limit.js';
 import { post } from './api.js';
-import { localLinkWarning } from './invite.js';
+import { accessEnd, localLinkWarning } from './invite.js';
+import { channelTitles } from './join.js';
 import { checkLength, LETTERS_MIN } from './password.js';
 
 const TEAM_INVITATION = { uses: 100, days: 7 };
@@ -18,7 +19,9 @@ const TEAM_INVITATION = { uses: 100, days: 7 };
 /**
  * @typedef {object} Invitation - as `/v1/invitation` returns it
  * @property {string} [by]
- * @property {string} [title] - of the channel that it leads to
+ * @property {string} [title] - of the first channel that it leads to
+ * @property {{c: string, title?: string}[]} [channels]
+ * @property {number} [guest_until]
  * @property {string} [org]
  * @property {string} [logo]
  * @property {boolean} [sample]
@@ -47,6 +50,7 @@ export class JoinCard {
 
     draw() {
         const { founder, org, sample } = this.invitation;
+        const end = accessEnd(this.invitation.guest_until);
         const joining = org ? t('Join {org}', { org }) : t('Welcome to Parley');
         const submit = founder ? t('Create organization') : t('Join');
         const logIn = this.namesake ? t('Yes, log in') : t('I already have an account');
@@ -54,6 +58,7 @@ export class JoinCard {
             founder ? t('Set up your organization') : joining,
             html`${sample ? html`<span class="tag">${t('Sample data')}</span>` : nothing}
                 <p>${greeting(this.invitation)}</p>
+                ${end ? html`<p class="quiet-text">${end}</p>` : nothing}
                 <form class="fields" @submit=${(/** @type {Event} */ event) => this.submit(event)}>
                     ${this.fields()}
                     <div class="namesake" role="status">${this.question()}</div>
@@ -193,7 +198,9 @@ export class JoinCard {
 }
 
 /** @param {Invitation} invitation */
-function greeting({ by: who, title: group, founder }) {
+function greeting(invitation) {
+    const { by: who, founder } = invitation;
+    const group = channelTitles(invitation);
     if (founder) return t('You will be its first administrator.');
     if (who && group) return t('{who} invited you to \u201c{group}\u201d.', { who, group });
     if (who) return t('{who} invited you.', { who });

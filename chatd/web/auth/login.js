@@ -41,6 +41,12 @@ export class Login {
         return this.tab.get('invitation');
     }
 
+    /* The person has an account, which joins the invitation's channels after its login. */
+    deferInvitation({ code }) {
+        this.answerInvitation();
+        this.tab.set('invitation', { code, existing: true });
+    }
+
     answerInvitation() {
         this.tab.delete('invitation');
         this.local.delete('invitation');

@@ -27,6 +27,7 @@ export default {
         'يستدعي الأمر خادمك عندما يكتبه أحد.',
     'Accept': 'قبول',
     'Accept new identity': 'قبول الهوية الجديدة',
+    'Access ends {time}': 'ينتهي الوصول: {time}',
     'Account created': 'تاريخ إنشاء الحساب',
     'Actions': 'الإجراءات',
     'Actions for {name}': 'إجراءات {name}',
@@ -135,6 +136,7 @@ export default {
     'Canceled the rebuild of the search index': 'ألغى إعادة بناء فهرس البحث',
     'Changed a consumer of {on}': 'غيّر مستهلكًا في {on}',
     'Changed the limits of the namespace {on}': 'غيّر حدود مساحة الأسماء {on}',
+    'Choose at least one channel for guests.': 'اختر قناة واحدة على الأقل للضيوف.',
     'Clear after': 'المسح تلقائيًا',
     'Confirmed that {on} was reset after a restore': 'أكّد إعادة ضبط {on} بعد الاستعادة',
     'Connect a phone': 'ربط هاتف',
@@ -165,6 +167,7 @@ export default {
     'Check that your other device shows this number, and approve the login there.':
         'تأكد من أن جهازك الآخر يعرض هذا الرقم، ووافق على تسجيل الدخول هناك.',
     'Checked and repaired the derived data': 'فحص البيانات المشتقة وأصلحها',
+    'Last day of access (optional)': 'آخر يوم للوصول (اختياري)',
     'Later': 'لاحقًا',
     'Leave unencrypted': 'ترك دون تشفير',
     'Lifted the legal hold on {on}': 'رفع الحجز القانوني عن {on}',
@@ -181,7 +184,6 @@ export default {
     'Moved partitions back onto {on}': 'أعاد الأقسام إلى {on}',
     'New reminder': 'تذكير جديد',
     'Next scheduled message: {time}': 'الرسالة المجدولة التالية: {time}',
-    'No other channel': 'لا قناة أخرى',
     'No reminders': 'لا توجد تذكيرات',
     'Not sent, and kept for 30 days. {why}': 'لم تُرسل، وتُحفظ لمدة 30 يومًا. {why}',
     'Note': 'ملاحظة',
@@ -218,6 +220,7 @@ export default {
     'Send as a message': 'إرسال كرسالة',
     'Send now': 'إرسال الآن',
     'Set a reminder from a message\u2019s menu.': 'اضبط تذكيرًا من قائمة الرسالة.',
+    'Set end date': 'تحديد تاريخ الانتهاء',
     'Set the number of replicas: {on}': 'عيّن عدد النسخ المتماثلة: {on}',
     'Set the preferred zones': 'عيّن المناطق المفضلة',
     'Set the rule for cold history: {how}': 'عيّن قاعدة السجل البارد: {how}',
@@ -227,6 +230,8 @@ export default {
     'Status ends': 'انتهاء الحالة',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'أصبحت المحادثة مشفّرة. انسخ النص وأرسله بنفسك.',
+    'The invitation link that they joined with and any links that they created will be revoked.':
+        'سيُلغى رابط الدعوة الذي انضم به وكل الروابط التي أنشأها.',
     'The QR code has expired.': 'انتهت صلاحية رمز QR.',
     'The recovery key that was shown will not work until you confirm it.':
         'لن يعمل مفتاح الاسترداد المعروض حتى تؤكده.',

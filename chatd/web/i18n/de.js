@@ -30,6 +30,7 @@ export default {
         'Ein Slash-Befehl ruft deinen Server auf, wenn ihn jemand eingibt.',
     'Accept': 'Akzeptieren',
     'Accept new identity': 'Neue Identität akzeptieren',
+    'Access ends {time}': 'Zugriff endet: {time}',
     'Account created': 'Konto erstellt',
     'Actions': 'Aktionen',
     'Actions for {name}': 'Aktionen für {name}',
@@ -140,6 +141,7 @@ export default {
     'Canceled the rebuild of the search index': 'Hat den Neuaufbau des Suchindex abgebrochen',
     'Changed a consumer of {on}': 'Hat einen Consumer von {on} geändert',
     'Changed the limits of the namespace {on}': 'Hat die Limits des Namespace {on} geändert',
+    'Choose at least one channel for guests.': 'Wähle für Gäste mindestens einen Channel aus.',
     'Clear after': 'Automatisch löschen',
     'Confirmed that {on} was reset after a restore':
         'Hat bestätigt, dass {on} nach einer Wiederherstellung zurückgesetzt wurde',
@@ -171,6 +173,7 @@ export default {
     'Check that your other device shows this number, and approve the login there.':
         'Prüfe, ob dein anderes Gerät diese Zahl zeigt, und bestätige die Anmeldung dort.',
     'Checked and repaired the derived data': 'Hat die abgeleiteten Daten geprüft und repariert',
+    'Last day of access (optional)': 'Letzter Tag mit Zugriff (optional)',
     'Later': 'Später',
     'Leave unencrypted': 'Unverschlüsselt lassen',
     'Lifted the legal hold on {on}': 'Hat den Legal Hold für {on} aufgehoben',
@@ -188,7 +191,6 @@ export default {
     'Moved partitions back onto {on}': 'Hat Partitionen zurück auf {on} verschoben',
     'New reminder': 'Neue Erinnerung',
     'Next scheduled message: {time}': 'Nächste geplante Nachricht: {time}',
-    'No other channel': 'Kein weiterer Channel',
     'No reminders': 'Keine Erinnerungen',
     'Not sent, and kept for 30 days. {why}': 'Nicht gesendet, wird 30 Tage aufbewahrt. {why}',
     'Note': 'Notiz',
@@ -227,6 +229,7 @@ export default {
     'Send now': 'Jetzt senden',
     'Set a reminder from a message\u2019s menu.':
         'Erstelle eine Erinnerung über das Menü einer Nachricht.',
+    'Set end date': 'Enddatum festlegen',
     'Set the number of replicas: {on}': 'Hat die Anzahl der Replikate festgelegt: {on}',
     'Set the preferred zones': 'Hat die bevorzugten Zonen festgelegt',
     'Set the rule for cold history: {how}':
@@ -237,6 +240,8 @@ export default {
     'Status ends': 'Status endet',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'Der Chat ist jetzt verschlüsselt. Kopiere den Text und sende ihn selbst.',
+    'The invitation link that they joined with and any links that they created will be revoked.':
+        'Der beim Beitritt verwendete Einladungslink und alle selbst erstellten Links werden widerrufen.',
     'The QR code has expired.': 'Der QR-Code ist abgelaufen.',
     'The recovery key that was shown will not work until you confirm it.':
         'Der angezeigte Wiederherstellungsschlüssel funktioniert erst, wenn du ihn bestätigt hast.',

@@ -28,6 +28,7 @@ export default {
         'Un comando de barra diagonal llama a tu servidor cuando alguien lo escribe.',
     'Accept': 'Aceptar',
     'Accept new identity': 'Aceptar la nueva identidad',
+    'Access ends {time}': 'El acceso termina: {time}',
     'Account created': 'Cuenta creada',
     'Actions': 'Acciones',
     'Actions for {name}': 'Acciones para {name}',
@@ -138,6 +139,7 @@ export default {
     'Canceled the rebuild of the search index': 'Canceló la reconstrucción del índice de búsqueda',
     'Changed a consumer of {on}': 'Cambió un consumidor de {on}',
     'Changed the limits of the namespace {on}': 'Cambió los límites del espacio de nombres {on}',
+    'Choose at least one channel for guests.': 'Elige al menos un canal para los invitados.',
     'Clear after': 'Borrar automáticamente',
     'Confirmed that {on} was reset after a restore':
         'Confirmó que {on} se restableció tras una restauración',
@@ -169,6 +171,7 @@ export default {
     'Check that your other device shows this number, and approve the login there.':
         'Comprueba que tu otro dispositivo muestra este número y aprueba allí el inicio de sesión.',
     'Checked and repaired the derived data': 'Comprobó y reparó los datos derivados',
+    'Last day of access (optional)': 'Último día de acceso (opcional)',
     'Later': 'Más tarde',
     'Leave unencrypted': 'Dejar sin cifrar',
     'Lifted the legal hold on {on}': 'Levantó la retención legal de {on}',
@@ -185,7 +188,6 @@ export default {
     'Moved partitions back onto {on}': 'Devolvió particiones a {on}',
     'New reminder': 'Nuevo recordatorio',
     'Next scheduled message: {time}': 'Próximo mensaje programado: {time}',
-    'No other channel': 'Ningún otro canal',
     'No reminders': 'No hay recordatorios',
     'Not sent, and kept for 30 days. {why}': 'No se envió y se conserva 30 días. {why}',
     'Note': 'Nota',
@@ -223,6 +225,7 @@ export default {
     'Send now': 'Enviar ahora',
     'Set a reminder from a message\u2019s menu.':
         'Crea un recordatorio desde el menú de un mensaje.',
+    'Set end date': 'Definir fecha de fin',
     'Set the number of replicas: {on}': 'Estableció el número de réplicas: {on}',
     'Set the preferred zones': 'Estableció las zonas preferidas',
     'Set the rule for cold history: {how}': 'Estableció la regla del historial en frío: {how}',
@@ -232,6 +235,8 @@ export default {
     'Status ends': 'Fin del estado',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'El chat ahora está cifrado. Copia el texto y envíalo tú.',
+    'The invitation link that they joined with and any links that they created will be revoked.':
+        'Se revocarán el enlace de invitación con el que se unió y los enlaces que haya creado.',
     'The QR code has expired.': 'El código QR ha caducado.',
     'The recovery key that was shown will not work until you confirm it.':
         'La clave de recuperación mostrada no funcionará hasta que la confirmes.',

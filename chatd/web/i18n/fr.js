@@ -29,6 +29,7 @@ export default {
         'Une commande slash appelle votre serveur lorsque quelqu’un la saisit.',
     'Accept': 'Accepter',
     'Accept new identity': 'Accepter la nouvelle identité',
+    'Access ends {time}': 'Fin de l’accès\u00a0: {time}',
     'Account created': 'Compte créé',
     'Actions': 'Actions',
     'Actions for {name}': 'Actions pour {name}',
@@ -141,6 +142,7 @@ export default {
         'A annulé la reconstruction de l’index de recherche',
     'Changed a consumer of {on}': 'A modifié un consommateur de {on}',
     'Changed the limits of the namespace {on}': 'A modifié les limites de l’espace de noms {on}',
+    'Choose at least one channel for guests.': 'Choisissez au moins un canal pour les invités.',
     'Clear after': 'Effacer automatiquement',
     'Confirmed that {on} was reset after a restore':
         'A confirmé la réinitialisation de {on} après une restauration',
@@ -172,6 +174,7 @@ export default {
     'Check that your other device shows this number, and approve the login there.':
         'Vérifiez que votre autre appareil affiche ce nombre, et approuvez-y la connexion.',
     'Checked and repaired the derived data': 'A vérifié et réparé les données dérivées',
+    'Last day of access (optional)': 'Dernier jour d’accès (facultatif)',
     'Later': 'Plus tard',
     'Leave unencrypted': 'Laisser non chiffrée',
     'Lifted the legal hold on {on}': 'A levé la conservation légale de {on}',
@@ -189,7 +192,6 @@ export default {
     'Moved partitions back onto {on}': 'A replacé des partitions sur {on}',
     'New reminder': 'Nouveau rappel',
     'Next scheduled message: {time}': 'Prochain message programmé\u00a0: {time}',
-    'No other channel': 'Aucun autre canal',
     'No reminders': 'Aucun rappel',
     'Not sent, and kept for 30 days. {why}': 'Non envoyé, conservé pendant 30 jours. {why}',
     'Note': 'Note',
@@ -226,6 +228,7 @@ export default {
     'Send as a message': 'Envoyer comme message',
     'Send now': 'Envoyer maintenant',
     'Set a reminder from a message\u2019s menu.': 'Créez un rappel depuis le menu d’un message.',
+    'Set end date': 'Définir une date de fin',
     'Set the number of replicas: {on}': 'A défini le nombre de réplicas\u00a0: {on}',
     'Set the preferred zones': 'A défini les zones préférées',
     'Set the rule for cold history: {how}': 'A défini la règle de l’historique froid\u00a0: {how}',
@@ -235,6 +238,8 @@ export default {
     'Status ends': 'Fin du statut',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'La conversation est désormais chiffrée. Copiez le texte et envoyez-le vous-même.',
+    'The invitation link that they joined with and any links that they created will be revoked.':
+        'Le lien d’invitation utilisé à l’inscription et tous les liens créés par ce compte seront révoqués.',
     'The QR code has expired.': 'Le code QR a expiré.',
     'The recovery key that was shown will not work until you confirm it.':
         'La clé de récupération affichée ne fonctionnera pas tant que vous ne l’aurez pas confirmée.',

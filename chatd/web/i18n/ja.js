@@ -28,6 +28,7 @@ export default {
         'スラッシュコマンドが入力されると、指定のサーバーが呼び出されます。',
     'Accept': '承認',
     'Accept new identity': '新しいIDを承認',
+    'Access ends {time}': 'アクセス終了：{time}',
     'Account created': 'アカウント作成日',
     'Actions': '操作',
     'Actions for {name}': '{name}の操作',
@@ -137,6 +138,7 @@ export default {
     'Canceled the rebuild of the search index': '検索インデックスの再構築をキャンセルしました',
     'Changed a consumer of {on}': '{on}のコンシューマーを変更しました',
     'Changed the limits of the namespace {on}': '名前空間{on}の制限を変更しました',
+    'Choose at least one channel for guests.': 'ゲスト用のチャンネルを1つ以上選択してください。',
     'Clear after': '削除するタイミング',
     'Confirmed that {on} was reset after a restore':
         '復元後に{on}がリセットされたことを確認しました',
@@ -168,6 +170,7 @@ export default {
     'Check that your other device shows this number, and approve the login there.':
         'もう一方のデバイスにこの番号が表示されていることを確認し、そちらでログインを承認してください。',
     'Checked and repaired the derived data': '派生データを検査して修復しました',
+    'Last day of access (optional)': 'アクセス最終日（任意）',
     'Later': '後で',
     'Leave unencrypted': '暗号化しない',
     'Lifted the legal hold on {on}': '{on}のリーガルホールドを解除しました',
@@ -184,7 +187,6 @@ export default {
     'Moved partitions back onto {on}': '{on}にパーティションを戻しました',
     'New reminder': '新しいリマインダー',
     'Next scheduled message: {time}': '次の予約メッセージ：{time}',
-    'No other channel': '追加のチャンネルなし',
     'No reminders': 'リマインダーはありません',
     'Not sent, and kept for 30 days. {why}': '未送信です（30日間保持されます）。{why}',
     'Note': 'メモ',
@@ -223,6 +225,7 @@ export default {
     'Send now': '今すぐ送信',
     'Set a reminder from a message\u2019s menu.':
         'メッセージのメニューからリマインダーを設定できます。',
+    'Set end date': '終了日を設定',
     'Set the number of replicas: {on}': 'レプリカ数を設定しました：{on}',
     'Set the preferred zones': '優先ゾーンを設定しました',
     'Set the rule for cold history: {how}': 'コールド履歴のルールを設定しました：{how}',
@@ -232,6 +235,8 @@ export default {
     'Status ends': 'ステータスの終了',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'チャットが暗号化されました。テキストをコピーして送信してください。',
+    'The invitation link that they joined with and any links that they created will be revoked.':
+        '参加に使われた招待リンクと、本人が作成したリンクはすべて取り消されます。',
     'The QR code has expired.': 'QRコードの有効期限が切れました。',
     'The recovery key that was shown will not work until you confirm it.':
         '確認が完了するまで、表示された復元キーは使用できません。',

@@ -67,10 +67,10 @@ class SecondRestore(MonthlyCase):
         until(lambda: renewed.ask("me.get").get("u") == bot, "the new token works")
 
     def test_an_account_that_returns_is_deactivated_and_yields_to_a_newer_use_of_its_login(self):
-        code = cli("invite", "--url", FRONT, "--uses", 9, "--json").ok().json["code"]
         password = "a long password"
 
         def join(login: str) -> str:
+            code = cli("invite", "--url", FRONT, "--json").ok().json["code"]
             return post("join", {"code": code, "name": "A colleague", "login": login, "password": password})["user"]
 
         def users_of(*logins: str) -> list[str | None]:

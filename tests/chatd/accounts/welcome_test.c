@@ -102,7 +102,8 @@ Test(welcome, the_founder_sets_up_general_and_colleagues_join_it)
     cr_assert_eq(ask(&ben, "hist", "{\"c\":\"%s\"}", ben.channel), 200);
     cr_expect_eq(count("ev"), 3, "Ada's join, her message and his join");
 
-    struct user guest = newcomer("--guest", "Gus", "");
+    cr_assert_eq(ask(&ada, "chat.new", "{\"key\":\"p\",\"title\":\"partners\"}"), 200);
+    struct user guest = newcomer("--guest --channel partners", "Gus", "");
     cr_expect_str_empty(guest.channel);
     cr_expect_eq(ask(&guest, "hist", "{\"c\":\"%s\"}", ada.channel), 404);
     cr_assert_eq(ask(&guest, "org.get", "{}"), 200);
@@ -128,7 +129,8 @@ Test(welcome, an_existing_organization_changes_only_when_an_administrator_asks)
     cr_assert_eq(ask(NULL, "invitation", "{\"code\":\"%s\",\"name\":\" BEN\"}", code), 200);
     cr_expect(flag("taken"));
     free(code);
-    code = invite(&b, "--guest");
+    cr_assert_eq(ask(&ben, "chat.new", "{\"key\":\"p\",\"title\":\"partners\"}"), 200);
+    code = invite(&b, "--guest --channel partners");
     cr_assert_eq(ask(NULL, "invitation", "{\"code\":\"%s\",\"name\":\"Ben\"}", code), 200);
     cr_expect_not(flag("taken"), "a guest must not learn who works here");
     free(code);

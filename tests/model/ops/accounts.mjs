@@ -20,6 +20,9 @@ export const cookieOf = (headers) => headers['set-cookie'].at(-1).split(';')[0];
 
 export function endLinks(t, user, why) {
     for (const link of t.world.links) if (link.user === user) link.ended ??= why;
+    for (const invitation of ['deactivated', 'erased'].includes(why) ? t.world.invitations : [])
+        if (invitation.maker === user && !invitation.byOperator && !user.active)
+            invitation.ended ??= why;
 }
 
 /* Sends a request that needs no credentials and returns a cookie. */

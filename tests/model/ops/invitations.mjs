@@ -20,6 +20,31 @@ function addInvitation(t, fields) {
 const makerLostRights = ({ maker, byOperator }) =>
     Boolean(maker) && !(maker.active && (byOperator || maker.isAdmin));
 
+const admits = ({ chat, maker }) =>
+    Boolean(chat) && !chat.archived && chat.holds(maker, 'admin') && !maker.silenced;
+
+function rulesFor(invitation) {
+    const { ended, rank } = invitation;
+    invitation.doubtful ||= makerLostRights(invitation);
+    return [
+        refuse(410, ended, `the invitation has ended: ${ended}`),
+        refuse(410, makerLostRights(invitation), 'its maker is no longer an administrator'),
+        refuse(410, rank === 'guest' && !admits(invitation), 'a guest would have no channel'),
+    ];
+}
+
+async function noteEntry(t, { chat }, user, enters) {
+    const known = chat.head;
+    const event = (await latestEvents(t, chat)).find(
+        ({ k, b, s }) => k === 'join' && s > known && b.users.includes(user.id),
+    );
+    if (event) chat.add(user, event.s);
+    chatSettles(t, chat);
+    t.attempt(() =>
+        expect(enters === Boolean(event), 'an invitation to a group has the wrong effect', chat.id),
+    );
+}
+
 export default {
     'invite.new': {
         weight: 1.2,
@@ -33,6 +58,7 @@ export default {
                 rank: rank === 'member' ? undefined : rank,
             };
             const rules = needsOrgAdmin(user, ...(chat ? needsRole(chat, user, 'admin') : []));
+            rules.push(refuse(422, rank === 'guest' && !chat, 'a guest needs a channel'));
             rules.push(mayRefuse(423, user.silenced, 'silenced'));
             const ok = await t.request(user, 'invite.new', fields, rules, { once: true });
             if (ok) addInvitation(t, { code: ok.code, maker: user, rank, chat, note });
@@ -42,7 +68,7 @@ export default {
     'parley invite': {
         weight: 0.3,
         async run(t, { rank = chooseRank(t), chat = t.choose.group() }) {
-            if (chat && !chat.owner?.active) return null;
+            if (chat ? !chat.owner?.active || chat.archived : rank === 'guest') return null;
             const flags = [
                 ...(rank === 'member' ? [] : [`--${rank}`]),
                 ...(chat ? ['--channel', chat.id] : []),
@@ -99,16 +125,42 @@ export default {
         },
     },
 
+    'accept an invitation': {
+        weight: 0.5,
+        async run(
+            t,
+            {
+                invitation = t.random.pick(t.world.invitations.slice(-5)),
+                user = t.random.pick(t.choose.actors.filter(({ kind }) => kind === 'account')),
+            },
+        ) {
+            const client = user?.clients.findLast(({ cookie }) => cookie);
+            const chat = invitation?.chat;
+            // The model does not know whether a former member left before the link was made.
+            if (!client || !chat || chat.former.has(user) || chat.banned.has(user)) return;
+            const rules = [
+                ...rulesFor(invitation),
+                mayRefuse(410, invitation.doubtful, 'it may have ended'),
+                refuse(403, !admits(invitation), 'it leads to no channel'),
+            ];
+            const fields = { code: invitation.code };
+            const ok = await t.request(client, 'invitation/accept', fields, rules, {
+                front: client.front,
+                quiet: true,
+                once: true,
+            });
+            if (!ok || chat.members.has(user)) return;
+            invitation.ended = 'used';
+            await noteEntry(t, invitation, user, true);
+        },
+    },
+
     join: {
         weight: 1,
         async run(t, { invitation = t.random.pick(t.world.invitations.slice(-5)) }) {
             if (!invitation) return null;
-            const { code, ended, maker, chat, rank } = invitation;
-            invitation.doubtful ||= makerLostRights(invitation);
-            const rules = [
-                refuse(410, ended, `the invitation has ended: ${ended}`),
-                refuse(410, makerLostRights(invitation), 'its maker is no longer an administrator'),
-            ];
+            const { code, chat, rank } = invitation;
+            const rules = rulesFor(invitation);
             const accounts = t.world.users.filter(({ kind }) => kind === 'account').length;
             if (accounts >= MAX_ACCOUNTS && !rules.some(Boolean)) return null;
             rules.push(mayRefuse(410, invitation.doubtful, 'it may have ended'));
@@ -125,21 +177,7 @@ export default {
                 password,
             });
             assignLogin(t, user, login);
-            const enters = Boolean(chat) && chat.holds(maker, 'admin') && !maker.silenced;
-            if (chat) {
-                const event = (await latestEvents(t, chat)).find(
-                    ({ k, b }) => k === 'join' && b.users.includes(user.id),
-                );
-                if (event) chat.add(user, event.s);
-                chatSettles(t, chat);
-                t.attempt(() =>
-                    expect(
-                        enters === Boolean(event),
-                        'an invitation to a group has the wrong effect',
-                        chat.id,
-                    ),
-                );
-            }
+            if (chat) await noteEntry(t, invitation, user, admits(invitation));
             await addClient(t, user, { cookie: ok.cookie });
             return user;
         },

@@ -176,6 +176,19 @@ test('people from several searches are changed at once, and a refusal stops nobo
     await assert.rejects(cluster.user('user52').ask('me.get', {}));
 });
 
+test('a guest gets an end date, and loses it as a member', async () => {
+    await act('Colleague 110', 'Make guest');
+    await row('Colleague 110').getByText('Guest').waitFor();
+    await act('Colleague 110', 'Set end date');
+    await dialog().getByLabel('Last day of access').fill('2099-03-04');
+    await press('Save', dialog());
+    const end = row('Colleague 110').getByText(/Access ends.*2099/);
+    await end.waitFor();
+    assert.match(await cluster.parley('user', 'show', 'user10'), /guest until 2099-03-0/);
+    await act('Colleague 110', 'Make member');
+    await end.waitFor({ state: 'detached' });
+});
+
 test('an invitation is revoked', async () => {
     await openTab('Invitations');
     await row('New colleagues').waitFor();
@@ -190,6 +203,7 @@ test('deactivating a user warns about active invitations, and revokes them on re
     await openTab('People');
     await act('Colleague 103', 'Deactivate');
     await dialog().getByText('1 invitation link is active').waitFor();
+    await dialog().getByText('link that they joined with').waitFor();
     await dialog().getByLabel('Also revoke').check();
     assert.deepEqual(await violationsIn(page), []);
     await press('Deactivate', dialog());

@@ -27,10 +27,13 @@ test('an administrator invites a guest, who is not offered groups', async () => 
         .ask('chat.new', { key: 'partners', title: 'partners' });
     await admin.locator(`[data-chat="${c}"]`).getByText('partners').waitFor();
     await admin.getByRole('button', { name: 'Invite people' }).click();
-    await admin.getByLabel('Add them to').selectOption('#partners');
     await admin.getByRole('switch', { name: 'Invite as guests' }).check();
     await admin.getByRole('button', { name: 'Create link' }).click();
-    await admin.locator('dialog .member', { hasText: 'Role: Guest' }).waitFor();
+    await admin.getByText('Choose at least one channel for guests.').waitFor();
+    await admin.getByRole('checkbox', { name: '#partners' }).check();
+    await admin.getByLabel('Last day of access').fill('2099-03-04');
+    await admin.getByRole('button', { name: 'Create link' }).click();
+    await admin.locator('dialog .member', { hasText: /Role: Guest.*Access ends.*2099/ }).waitFor();
     const link = await admin.locator('.made-link input').inputValue();
     await admin.keyboard.press('Escape');
 

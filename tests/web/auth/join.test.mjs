@@ -150,6 +150,24 @@ test('who is signed in and opens the link again stays who they are', async () =>
     assert.deepEqual(pages.complaints, []);
 });
 
+test('an existing account joins the channels of a link, also after logging in', async () => {
+    const { cluster } = pages;
+    const linkTo = async (title) => {
+        await cluster.user('alice').ask('chat.new', { key: title, title });
+        return `${cluster.page(1)}#join=${await cluster.invite('--guest', '--channel', title)}`;
+    };
+    const tab = await pages.newcomer(await linkTo('design'), 1100);
+    await press(tab, 'I already have an account');
+    await fill(tab, { login: 'zoe@example.org', password: 'correct horse' });
+    await press(tab, 'Log in');
+    await tab.locator('.thread .bar-title', { hasText: 'design' }).waitFor();
+    await tab.goto(await linkTo('launch'));
+    await press(tab.getByRole('dialog', { name: 'launch' }), 'Join');
+    await tab.locator('.thread .bar-title', { hasText: 'launch' }).waitFor();
+    await tab.context().close();
+    assert.deepEqual(pages.complaints, []);
+});
+
 test('a browser that is signed in needs nothing else, at any front-end', async () => {
     const other = await pages.tab(zoe.context(), 'other');
     await other.goto(pages.cluster.page(2));
@@ -194,7 +212,9 @@ const keptBy = (page) =>
 
 test('who signs out is asked for a password first, leaves nothing, and comes back', async () => {
     await zoe.context().close();
-    zoe = await pages.newcomer(teamLink, 390, { serviceWorkers: 'allow' });
+    // Deactivating Yara has revoked the team's link.
+    const fresh = `${pages.cluster.page(1)}#join=${await pages.cluster.invite()}`;
+    zoe = await pages.newcomer(fresh, 390, { serviceWorkers: 'allow' });
     await comeIn(zoe, 'Zoe Miller');
     const other = await pages.tab(zoe.context(), 'other');
     await other.goto(pages.cluster.page(1));
