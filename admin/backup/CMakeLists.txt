@@ -14,6 +14,7 @@ target_sources(parley PRIVATE
   continuous/tail.c
   continuous/writer.c
   cut/cut.c
+  cut/mixed.c
   cut/rows_copy.c
   dispute.c
   folder.c

@@ -18,6 +18,7 @@
 #include "admin/backup/at_rest.h"
 #include "admin/backup/chain.h"
 #include "admin/backup/continuous/stage.h"
+#include "admin/backup/cut/mixed.h"
 #include "admin/backup/fork.h"
 #include "admin/backup/lineage.h"
 #include "admin/backup/repository/ownership.h"
@@ -323,6 +324,11 @@ int restore_plan_backup(struct restore_job *job, const char *folder)
     if (rv == 0 && backup->number == 0) rv = backup_guess(job);
     if (rv == 0 && backup->number != 0)
         rv = tail_choose_backup(&job->folder, options->until_ms, backup);
+    if (rv == 0 && backup->number != 0)
+        rv = mixed_check(&job->folder, backup, options->until_ms, &job->mixed);
+    /* A salvage or a recovery wants the latest writes, and has mixed sources anyway. */
+    if (rv == 0 && job->mixed && !options->salvage && job->nodes_count == 0)
+        rv = mixed_avoid(&job->folder, options->until_ms, backup, &job->mixed);
     if (rv == 0) rv = at_rest_read(&job->folder, &job->was_encrypted);
     if (rv == 0) rv = restore_require_silence(job, &job->folder);
     if (rv != 0) return rv;

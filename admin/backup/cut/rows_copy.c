@@ -12,6 +12,7 @@
 #include <stdlib.h>
 
 #include "admin/backup/cut/cut.h"
+#include "admin/backup/cut/mixed.h"
 #include "admin/backup/remote.h"
 #include "admin/backup/repository/space.h"
 #include "admin/backup/rollback.h"
@@ -291,7 +292,7 @@ static int rounds_run(struct rows_copy *copy)
                     "parley: warning: the partitions were copied at different times, so this "
                     "backup may contain a write without an earlier one that it depends on: %s\n",
                     err == ERR_TOO_BIG ? "the data changes too fast for --rate" : err_text(err));
-            break;
+            return mixed_save(copy->folder, backup);
         }
         if (copy->written_count == written_before) continue;
         backup->number++;

@@ -4,7 +4,7 @@
  * Borrows: everything that the struct points to.
  * Thread: the functions block, and run the event loop of the folder's link.
  * Errors: 0, or an exit code after printing an error. If no cut is possible, the rows are still
- * copied, with a warning. */
+ * copied, with a warning, and the backup is marked (mixed.h). */
 #ifndef ADMIN_BACKUP_CUT_ROWS_COPY_H_
 #define ADMIN_BACKUP_CUT_ROWS_COPY_H_
 

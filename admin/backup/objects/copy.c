@@ -128,7 +128,10 @@ static int add_upload(void *arg, struct slice stream, const struct stream_head *
     if (copier->previous.number != 0) buf_put(&copier->changed_files, entry.file, FILE_BYTES);
     output_progress("listing objects: %zu so far", copier->needed.count);
     int err = upload_read(copier->task, &entry, &file);
-    if (err == 0) inventory_add(&copier->needed, entry);
+    /* A segment does not wait for a file that no message has yet. Attaching the file changes its
+     * stream, so the segment with the message lists it again. */
+    if (err == 0 && (copier->changes == NULL || file.use_version != 0))
+        inventory_add(&copier->needed, entry);
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "admin/backup/continuous/files.h"
+#include "admin/backup/cut/mixed.h"
 #include "admin/backup/objects/pool.h"
 #include "admin/backup/series.h"
 
@@ -32,11 +33,13 @@ int prune_inventories(const struct backup_folder *folder, const struct thinning_
 {
     int rv = delete_unused(folder, INVENTORY_MARKER_SUFFIX, false, backups, count);
     if (rv == 0) rv = delete_unused(folder, INVENTORY_SUFFIX, true, backups, count);
+    if (rv == 0) rv = delete_unused(folder, MIXED_SUFFIX, false, backups, count);
     for (size_t i = 0; i < count; i++)
         if (backups[i].kept) return rv;
     /* No backup is kept, so also delete partly written files, which would prevent the folder from
      * being removed. */
     if (rv == 0) rv = folder_delete_files(folder, folder->path, INVENTORY_MARKER_SUFFIX ".new");
+    if (rv == 0) rv = folder_delete_files(folder, folder->path, MIXED_SUFFIX ".new");
     return rv != 0 ? rv : folder_delete_files(folder, folder->path, INVENTORY_SUFFIX ".new");
 }
 

@@ -7,9 +7,9 @@
 
 #include "admin/backup/thinning.h"
 
-/* Delete the inventories that no kept backup uses. A backup without an inventory uses the closest
- * earlier one. `backups` lists all of the folder's backups, oldest first. The caller must hold the
- * folder's lock. */
+/* Delete the inventories and markers that no kept backup uses. A backup without an inventory uses
+ * the closest earlier one. `backups` lists all of the folder's backups, oldest first. The caller
+ * must hold the folder's lock. */
 MUST_CHECK int prune_inventories(const struct backup_folder *folder,
                                  const struct thinning_backup backups[], size_t count);
 /* Delete unused copies of objects. A copy is in use if an inventory in `folder` or in any monthly

@@ -174,6 +174,8 @@ class Bucket(InBucket):
     def test_new_uploads_and_cold_history_survive_their_buckets(self):
         ana, chat, messages = self.make_cold_history()
         file = self.upload(b"after the backup")
+        self.store("not delayed by an upload that no message has")
+        self.assertEqual([key for key in self.safe.objects if key.endswith(".upload")], [])
         self.alice.send(CHAT, "a file", media=[{"id": file}])
         wait_until_stored()
         self.writer.kill()

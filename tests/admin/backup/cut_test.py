@@ -1,11 +1,17 @@
 """A consumer that runs during a slow backup of three nodes is never ahead of its output after a restore."""
+import contextlib
 import json
 import os
+import re
+import select
 import signal
+import socket
+import socketserver
 import sys
+import threading
 from pathlib import Path
 
-from kit import TESTED, TOP, ClusterCase, Repeating, at, cli, main, until, watch
+from kit import PORT, TESTED, TOP, ClusterCase, Repeating, at, cli, main, until, watch
 
 sys.path.insert(0, str(TOP / "chatd/python"))
 from parley_client import Streams  # noqa: E402
@@ -75,6 +81,42 @@ class Cut(ClusterCase):
                 os.kill(backup.pid, signal.SIGCONT)
 
         self.assertGreater(self.back_up_and_restore(restart_the_nodes), 1)
+
+
+class NoCut(ClusterCase):
+    """A relay in front of the node can drop the connection of each request for the rows of a cut."""
+    OPEN_PINNED = re.compile(rb"\x1c\0\0\0\x0d.{16}\x13\x06", re.DOTALL)
+
+    def relay(self, client: socket.socket, *_: object) -> None:
+        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", PORT + 2)) as node:
+            while data := (source := select.select([client, node], [], [])[0][0]).recv(1 << 20):
+                if source is client and self.drops and self.OPEN_PINNED.search(data):
+                    return
+                (node if source is client else client).sendall(data)
+
+    def test_a_restore_prefers_a_consistent_backup_but_can_use_any(self) -> None:
+        self.drops = False
+        server = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", PORT + 1), self.relay, False))
+        server.allow_reuse_address = server.daemon_threads = True
+        server.server_bind()
+        server.server_activate()
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.shutdown)
+        os.environ["PARLEY_NODES"] = at(1)
+        self.cluster.node(1, listen_client=at(2)).listens(at(2))
+        self.cluster.init(at(1), "--partitions", 2)
+        cli("backup", "kept").ok()
+        cli("user", "add", "Late", "--url", "https://chat.example").ok()
+        self.drops = True
+        for folder in "kept", "only":
+            cli("backup", folder, build=TESTED).want("no cut", 0, "copied at different times")
+        self.cluster.kill(1)
+        self.cluster.start(4, node=1)
+        os.environ["PARLEY_NODES"] = RESTORED
+        cli("restore", "kept", "--dry-run", build=TESTED).want("the earlier one", 0, "from backup 1,", "--salvage")
+        cli("restore", "kept", "--dry-run", "--salvage").want("the newer one", 0, "may be missing")
+        cli("restore", "only", "--nodes", RESTORED, build=TESTED).want("the only one", 0, "may be missing")
+        watch("user", "list").says("Late")
 
 
 if __name__ == "__main__":
