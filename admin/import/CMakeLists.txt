@@ -14,6 +14,9 @@ target_sources(parley PRIVATE
   from_slack.c
   import.c
   json_split.c
+  later/account_access.c
+  later/chat_access.c
+  later/usernames.c
   locate.c
   markup.c
   members.c

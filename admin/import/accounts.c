@@ -16,9 +16,11 @@
 #include "log/base/bytes.h"
 #include "log/base/escape.h"
 
-enum { UNCONFIRMED_SHOWN_MAX = 10 };
+enum { REFUSALS_SHOWN_MAX = 10 };
 
 #define SKIP_SHARED_EMAIL "mail addresses that two people have"
+#define NOTE_CHANGED_ADDRESS \
+    "users whose address has changed, and who keep their account and its login"
 
 enum {
     KEY,
@@ -53,20 +55,14 @@ struct match {
     /* `login` may replace the account's current address, if nobody can log in to the account
      * yet. */
     bool replace;
-    bool known; /* The account was not created by an import. */
+    bool known;   /* The account was not created by an import. */
+    bool aliased; /* The account was found by derive_alias. */
 };
 
-/* Derive a user's id. The seed includes their email address, because two source servers may have
- * the same usernames. */
 static struct slice derive_id(struct import *import, sqlite3_stmt *person, struct slice email)
 {
-    char id[ACCOUNT_ID_BYTES + 1];
-    struct buf *seed = task_buf(import->task);
-    buf_slice(seed, slice_str(import->source->name));
-    buf_slice(seed, sql_text(person, KEY));
-    buf_slice(seed, email);
-    account_id(buf_bytes(seed), id);
-    return db_name(import->task, sqlite3_column_int(person, BOT) ? BOT_ID : "", slice_str(id));
+    return db_name(import->task, sqlite3_column_int(person, BOT) ? BOT_ID : "",
+                   usernames_derive_id(import, sql_text(person, KEY), email));
 }
 
 /* Derive a second id for the user, which stays the same if their email address changes between
@@ -248,21 +244,6 @@ static int choose_address(struct import *import, sqlite3_stmt *person, struct ma
     return err == ERR_NOT_FOUND || err == ERR_EXISTS || err == ERR_REJECTED ? 0 : err;
 }
 
-/* Report whether a guest in the archive is also a guest in Parley. The import never changes an
- * existing account's role. */
-static int report_guest(struct import *import, sqlite3_stmt *person, const struct match *match)
-{
-    struct item_view guest = {0};
-    struct slice stream = db_name(import->task, USER_STREAM, match->id);
-    int err = match->exists ? db_get(import->task, stream, slice_str(USER_GUEST), &guest) : 0;
-    if (!match->exists || guest.version != 0)
-        remark(import, person, PLACE, "note", "guests, who can see only their own chats");
-    else
-        remark(import, person, PLACE, "left out",
-               "guest roles of users who already have a member's account");
-    return err;
-}
-
 /* Find an account that was imported without an email address, as happens if the Slack workspace hid
  * addresses. Never match an active user to a deactivated account, because that account may be only
  * a placeholder for an author from another workspace. */
@@ -280,29 +261,72 @@ static int find_by_alias(struct import *import, sqlite3_stmt *person, struct mat
 {
     struct slice alias = derive_alias(import, person, !sqlite3_column_int(person, GONE));
     int err = find_earlier(import->task, alias, match);
-    if (match->exists && sql_text(person, MAIL).len > 0)
-        remark(import, person, PLACE, "note",
-               "users whose address has changed, and who keep their account and its login");
+    match->aliased = match->exists;
     return err;
 }
 
+/* Find the user's account from an earlier import, if it is certain to be theirs. */
+static int find_imported(struct import *import, sqlite3_stmt *person, struct match *match)
+{
+    *match = (struct match){.id = derive_id(import, person, sql_text(person, MAIL))};
+    if (sqlite3_column_int(person, BOT)) return 0;
+    int err = find_earlier(import->task, match->id, match);
+    if (err != 0 || match->exists || !import->source->unique_keys) return err;
+    if (sql_text(person, MAIL).len > 0) err = find_without_address(import, person, match);
+    return err == 0 && !match->exists && import->repeated ? find_by_alias(import, person, match)
+                                                          : err;
+}
+
+/* Rule out the accounts that belong to users of the archive, before any is matched by username. */
+static int take_accounts(struct import *import)
+{
+    const struct task_block *mark = task_mark(import->task);
+    int err = usernames_load(import);
+    sqlite3_stmt *person = stage_query(&import->stage, SELECT_PEOPLE " WHERE NOT bot", "");
+    for (; err == 0 && stage_row(&import->stage, person); task_free_since(import->task, mark)) {
+        struct match match;
+        err = find_imported(import, person, &match);
+        if (err == 0 && !match.exists)
+            err = find_owner(import->task, sql_text(person, MAIL), &match.id);
+        if (err == ERR_PERM || err == ERR_NOT_FOUND) err = 0;
+        if (err == 0) usernames_take(import, match.id);
+        output_progress("looking for accounts from earlier imports");
+    }
+    return err;
+}
+
+/* Handle a user who was imported under the same key with another address. Returns ERR_EXISTS unless
+ * the operator has said whether that is the same person, because a username can be given to
+ * someone else, and two servers can have the same ones. */
+static int match_changed(struct import *import, sqlite3_stmt *person, struct match *match)
+{
+    struct slice account;
+    int err = usernames_find(import, sql_text(person, KEY), &account);
+    if (err != 0 || account.len == 0) return err;
+    if (import->changed_address == CHANGED_REFUSE) return ERR_EXISTS;
+    bool same = import->changed_address == CHANGED_MATCH;
+    if (same) *match = (struct match){.id = account, .link = match->id, .exists = true};
+    remark(import, person, PLACE, "note",
+           same ? NOTE_CHANGED_ADDRESS
+                : "users whose address has changed, and who get another account");
+    return 0;
+}
+
 /* Match one user to an account. An account from an earlier import takes precedence, even if the
- * user's email address has changed since. */
+ * user's email address has changed since. Returns the errors of match_changed and choose_address.
+ */
 static int match_person(struct import *import, sqlite3_stmt *person)
 {
-    struct match match = {.id = derive_id(import, person, sql_text(person, MAIL))};
+    struct match match;
     bool bot = sqlite3_column_int(person, BOT) != 0;
-    int err = bot ? 0 : find_earlier(import->task, match.id, &match);
-    if (err == 0 && !bot && !match.exists && import->source->unique_keys &&
-        sql_text(person, MAIL).len > 0)
-        err = find_without_address(import, person, &match);
-    if (err == 0 && !bot && !match.exists && import->source->unique_keys && import->repeated)
-        err = find_by_alias(import, person, &match);
+    int err = find_imported(import, person, &match);
+    if (match.aliased && sql_text(person, MAIL).len > 0)
+        remark(import, person, PLACE, "note", NOTE_CHANGED_ADDRESS);
+    if (err == 0 && !bot && !match.exists && import->repeated)
+        err = match_changed(import, person, &match);
     if (err == 0 && !bot) err = choose_address(import, person, &match);
-    if ((err == 0 || err == ERR_PERM) && sqlite3_column_int(person, GUEST) && !bot) {
-        int failed = report_guest(import, person, &match);
-        if (failed != 0) return failed;
-    }
+    if (sqlite3_column_int(person, GUEST) && !bot && !match.exists)
+        remark(import, person, PLACE, "note", "guests, who can see only their own chats");
     *(match.exists ? &import->count.people_known : &import->count.people_new) += !bot;
     stage_do(&import->stage,
              "UPDATE people SET id = ?, known = ?, login = ?, link = ? WHERE key = ?", "bibbs",
@@ -310,35 +334,60 @@ static int match_person(struct import *import, sqlite3_stmt *person)
     return err;
 }
 
+/* The users for whom the import is refused. */
+struct refusals {
+    struct buf *names;
+    uint64_t count;
+};
+
+static void refuse(struct refusals *refusals, struct slice name)
+{
+    if (refusals->count == REFUSALS_SHOWN_MAX) buf_str(refusals->names, " ...");
+    if (refusals->count++ >= REFUSALS_SHOWN_MAX) return;
+    if (refusals->count > 1) buf_str(refusals->names, ", ");
+    escape_text(name, refusals->names);
+}
+
 int accounts_match(struct import *import, bool unconfirmed)
 {
-    struct buf *refused = task_buf(import->task);
+    struct refusals doubtful = {.names = task_buf(import->task)},
+                    changed = {.names = task_buf(import->task)};
     const struct task_block *mark = task_mark(import->task);
-    uint64_t refused_count = 0;
+    int err = import->repeated ? take_accounts(import) : 0;
     /* Process active members first, because if two users have the same address, the first one gets
      * it. */
     sqlite3_stmt *person =
         stage_query(&import->stage, SELECT_PEOPLE " ORDER BY gone, guest, key", "");
-    for (; stage_row(&import->stage, person); task_free_since(import->task, mark)) {
-        int err = match_person(import, person);
-        if (err != 0 && err != ERR_PERM) return cli_fail(EXIT_FAILED, "%s", err_text(err));
-        if (err == ERR_PERM && !unconfirmed && refused_count++ < UNCONFIRMED_SHOWN_MAX) {
-            if (refused->len > 0) buf_str(refused, ", ");
-            escape_text(sql_text(person, sql_text(person, SUPPLIED).len > 0 ? SUPPLIED : MAIL),
-                        refused);
-        }
+    for (; err == 0 && stage_row(&import->stage, person); task_free_since(import->task, mark)) {
+        err = match_person(import, person);
+        if (err == ERR_PERM && !unconfirmed)
+            refuse(&doubtful,
+                   sql_text(person, sql_text(person, SUPPLIED).len > 0 ? SUPPLIED : MAIL));
+        if (err == ERR_EXISTS)
+            refuse(&changed,
+                   task_format(import->task, "%s (now %s)", stage_text(person, KEY),
+                               sql_text(person, MAIL).len > 0 ? stage_text(person, MAIL) : "none"));
+        if (err == ERR_PERM || err == ERR_EXISTS) err = 0;
         output_progress("matching users: %" PRIu64 " so far",
                         import->count.people_new + import->count.people_known);
     }
-    if (refused_count == 0) return 0;
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
+    if (changed.count > 0)
+        return cli_fail(EXIT_FAILED,
+                        "nothing was imported: an earlier import had %" PRIu64
+                        " user%s with another email address: %.*s. If they are the same people, "
+                        "use `--changed-address match` to give them their accounts and chats. If "
+                        "they are not, use `--changed-address create`",
+                        PLURAL(changed.count), (int)changed.names->len,
+                        (const char *)changed.names->data);
+    if (doubtful.count == 0) return 0;
     return cli_fail(EXIT_FAILED,
                     "nothing was imported: %" PRIu64
                     " account%s %s an unconfirmed email address that appears in the archive: "
-                    "%.*s%s. If those accounts really own the addresses, use --unconfirmed to give "
+                    "%.*s. If those accounts really own the addresses, use --unconfirmed to give "
                     "each account the chats of the archive's user with the same address",
-                    PLURAL(refused_count), refused_count == 1 ? "has" : "have", (int)refused->len,
-                    (const char *)refused->data,
-                    refused_count > UNCONFIRMED_SHOWN_MAX ? " ..." : "");
+                    PLURAL(doubtful.count), doubtful.count == 1 ? "has" : "have",
+                    (int)doubtful.names->len, (const char *)doubtful.names->data);
 }
 
 /* ---- new accounts ---- */

@@ -18,7 +18,9 @@ struct imported_chat {
     struct stage *stage;
     struct task *task;
     const char *key;
-    enum staged_kind kind;
+    /* What the chat is in the archive, and what a new chat becomes. `kind` is never
+     * STAGED_LIMITED. */
+    enum staged_kind source_kind, kind;
     bool titled, archived;
     struct slice title; /* NUL-terminated. */
     struct slice topic; /* May be empty. */
@@ -72,7 +74,8 @@ struct slice members_direct_id(struct imported_chat *chat, bool *any_erased);
  * - Some members match, and the stored chat has no messages to compare.
  * - One of the two chats has no members. */
 MUST_CHECK int members_compare(struct imported_chat *chat, const struct plan *plan, bool *related);
-/* Add those of the archive's members who have never been members of the stored chat. */
+/* Add the archive's members to the stored chat, except for those who left or were removed in
+ * Parley. An outdated archive adds nobody. */
 MUST_CHECK int members_add(struct imported_chat *chat, struct plan *plan);
 /* Count and report the members. Returns whether this run added any. */
 bool members_tally(struct imported_chat *chat, bool chat_skipped);
@@ -89,8 +92,12 @@ MUST_CHECK int members_list(struct imported_chat *chat);
 /* Append a membership event for these users to `txn`, with the operator as its author. */
 void members_event(struct db_txn *txn, enum event_kind kind, const struct list_entry users[],
                    unsigned count);
-/* Whether members_event wrote the record. */
-bool members_event_is(const struct record_view *record);
+
+/* ---- later/chat_access.c ---- */
+
+/* Apply the archive's privacy and removals to the stored chat, unless a newer archive was imported.
+ * Call this after members_compare, and before adding any member or message. */
+MUST_CHECK int chat_access_narrow(struct imported_chat *chat, struct plan *plan);
 
 /* ---- replace.c ---- */
 

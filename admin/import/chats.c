@@ -10,12 +10,12 @@
  * chat also has no members until then, because its two users can work out its id. So nobody can see
  * a half-imported chat, or write to it.
  *
- * A later import adds what is missing to a complete chat while the chat is in use. It repeats step
- * 2, and then updates KEEP_TIMES. */
+ * A later import adds what is missing to a complete chat while the chat is in use. It first narrows
+ * access (later/chat_access.c), then repeats step 2, and then updates KEEP_TIMES. */
 #include "admin/cli/sync.h"
 #include "admin/import/chat.h"
 #include "admin/import/report.h"
-#include "chatd/admin/retention.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_dm.h"
 #include "chatd/db/group_state.h"
@@ -86,7 +86,12 @@ static int complete_chat(struct imported_chat *chat, struct plan *plan)
     struct db_txn *txn = db_txn(chat->task, chat->id);
     struct slice users[2];
     bool direct = chat_parse(chat->id, &users[0], &users[1]) == CHAT_DIRECT;
+    /* An interrupted import of a newer archive may have written private messages. */
+    if (chat->kind == STAGED_OPEN && plan_is_outdated(plan) &&
+        plan->applied.kind != chat->source_kind)
+        chat->kind = STAGED_PRIVATE;
     db_if_absent(txn, slice_str(CHAT_IMPORT_WHOLE));
+    db_if_version(txn, slice_str(CHAT_IMPORT_APPLIED), plan->applied.version);
     db_set(txn, slice_str(CHAT_IMPORT_WHOLE), slice_str(""));
     db_set(txn, slice_str(KEEP_TIMES), stored_times_extend(plan));
     if (chat->titled && !direct)
@@ -134,13 +139,21 @@ static int list_chat(struct imported_chat *chat)
     return sync_commit(txn);
 }
 
-/* Finish the chat after its events are written. If complete_chat returns ERR_REJECTED, another
- * import has completed the chat first, so treat it as a chat that was already in use. */
+/* Returns ERR_REJECTED if another import has written in the chat or completed it. */
+static int try_complete(struct imported_chat *chat, struct plan *plan)
+{
+    if (plan->live) return complete_late_events(chat, plan);
+    int err = members_mark_read(chat);
+    if (err == 0) err = complete_chat(chat, plan);
+    if (err != ERR_REJECTED) return err;
+    err = stored_sync(plan);
+    return err != 0 ? err : ERR_REJECTED;
+}
+
+/* Finish the chat after its events are written. */
 static int finish_chat(struct imported_chat *chat, struct plan *plan)
 {
-    int err = plan->live ? 0 : members_mark_read(chat);
-    if (err == 0 && !plan->live) err = complete_chat(chat, plan);
-    if (plan->live || err == ERR_REJECTED) err = complete_late_events(chat, plan);
+    int err = RETRY_CONFLICTS(chat->task, try_complete(chat, plan));
     if (err == 0 && !chat->listed) err = list_chat(chat);
     return err != 0 ? err : replace_finish(chat);
 }
@@ -155,21 +168,6 @@ static int write_events(struct plan *plan)
     return err != 0 ? err : events_write(plan);
 }
 
-/* Skip the messages that are too old for the chat's retention policy. Appended after newer events,
- * they would stay until those expire. */
-static int exclude_expired(struct plan *plan)
-{
-    enum { POLICY_KEYS_MAX = 16 };
-    struct slice policy;
-    int err = db_list(plan->task, plan->chat, slice_str(KEEP_PREFIX), POLICY_KEYS_MAX, &policy);
-    if (err != 0 || find_item(policy, slice_str(KEEP_HOLD)).version != 0) return err;
-    struct item_view own = find_item(policy, slice_str(KEEP_MS));
-    uint64_t keep_ms = keep_number(own.value);
-    if (own.version == 0) err = retention_default_of(plan->task, plan->chat, &keep_ms);
-    if (keep_ms > 0) plan->expired_ms = env_wall_ms(plan->task->env) - (int64_t)keep_ms;
-    return err;
-}
-
 /* Compare the archive's chat with the stored chat. Two Mattermost servers can have channels with
  * the same name, and those must not be merged. So return ERR_FOREIGN if the chats share no message
  * and the import would add members. */
@@ -180,8 +178,8 @@ static int compare_chat(struct imported_chat *chat, struct plan *plan)
     plan->replaced_version = chat->replaced_version;
     plan->ignore_stream = chat->import->dry_run && (!chat->exists || chat->emptied);
     plan->only_notices = chat->adopted;
-    int err = chat->listed && !chat->emptied ? exclude_expired(plan) : 0;
-    if (err == 0) err = stored_sync(plan);
+    plan->extends = chat->listed && !chat->emptied;
+    int err = stored_sync(plan);
     if (err == 0) err = members_compare(chat, plan, &related);
     if (err != 0 || related || (chat->adopted && !chat->listed) ||
         chat->import->source->unique_keys)
@@ -198,6 +196,10 @@ static int write_chat(struct imported_chat *chat, struct plan *plan)
     if (err == 0 && chat->regrouped)
         stage_remark(chat->stage, "made groups", "direct chats of two who have one here already",
                      chat->title.data);
+    if (err != 0) return err;
+    plan_channel_copies(plan);
+    plan_report_missing(plan, chat->title);
+    err = chat_access_narrow(chat, plan);
     if (err == 0) err = members_add(chat, plan);
     if (err == 0) err = write_events(plan);
     if (err == 0 && !import->dry_run) err = followers_write(plan);
@@ -205,7 +207,7 @@ static int write_chat(struct imported_chat *chat, struct plan *plan)
     if (err != 0) return err;
     bool changed = members_tally(chat, false);
     changed |= plan_tally(plan);
-    bool known = chat->listed && !chat->emptied;
+    bool known = plan->extends;
     *(known ? &import->tally[STAGED_CHAT].present : &import->tally[STAGED_CHAT].imported) += 1;
     import->count.chats_extended += known && changed;
     return 0;
@@ -221,11 +223,23 @@ static int skip_chat(struct imported_chat *chat, struct plan *plan, const char *
     return chat->stage->err;
 }
 
+/* An encrypted chat gets no members or messages, but the archive's removals still apply. */
+static int skip_encrypted(struct imported_chat *chat, struct plan *plan)
+{
+    int err = compare_chat(chat, plan);
+    if (err == 0) err = chat_access_narrow(chat, plan);
+    if (err != 0 && err != ERR_FOREIGN) return err;
+    return skip_chat(chat, plan, "chats that are end-to-end encrypted");
+}
+
 static int import_chat(struct imported_chat *chat)
 {
     struct import *import = chat->import;
-    struct plan plan = {
-        .import = import, .stage = chat->stage, .task = chat->task, .times = task_buf(chat->task)};
+    struct plan plan = {.import = import,
+                        .stage = chat->stage,
+                        .task = chat->task,
+                        .applied.kind = STAGED_PRIVATE,
+                        .times = task_buf(chat->task)};
     import->progress.chat_events = plan_make(&plan, chat->key);
     if (chat->stage->err != 0) return chat->stage->err;
     if (!chat->titled && import->progress.chat_events == 0)
@@ -235,10 +249,10 @@ static int import_chat(struct imported_chat *chat)
     if (chat->id.len == 0) return skip_chat(chat, &plan, "direct chats of erased users");
     struct roster roster;
     err = roster_read(chat->task, chat->id, &roster);
-    if (roster.since != 0) return skip_chat(chat, &plan, "chats that are end-to-end encrypted");
     struct item_view deleted = {0};
     if (err == 0) err = db_get(chat->task, chat->id, slice_str(CHAT_DELETED), &deleted);
     if (deleted.version != 0) return skip_chat(chat, &plan, "chats that have been deleted here");
+    if (err == 0 && roster.since != 0) return skip_encrypted(chat, &plan);
     if (err == 0) err = write_chat(chat, &plan);
     if (err != ERR_FOREIGN) return err;
     import->count.chats_other++;

@@ -69,28 +69,3 @@ int erased_find(struct import *import)
     }
     return err;
 }
-
-int erased_check_again(struct import *import)
-{
-    struct task *task = import->task;
-    const struct task_block *mark = task_mark(task);
-    int rv = 0;
-    sqlite3_stmt *author =
-        stage_query(&import->stage, "SELECT id FROM authors EXCEPT SELECT id FROM erased", "");
-    for (; stage_row(&import->stage, author); task_free_since(task, mark)) {
-        struct item_view erased;
-        int err = db_get(task, db_name(task, USER_STREAM, sql_text(author, 0)),
-                         slice_str(USER_ERASED), &erased);
-        if (err != 0)
-            return cli_fail(EXIT_FAILED,
-                            "cannot check whether users were erased during the import: %s",
-                            err_text(err));
-        if (erased.version != 0)
-            rv = cli_fail(EXIT_FAILED,
-                          "a user was erased during the import, which may have written their "
-                          "messages afterward; run `parley user erase %s` again",
-                          stage_text(author, 0));
-        output_progress("checking for erased users again");
-    }
-    return rv;
-}

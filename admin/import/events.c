@@ -12,6 +12,7 @@
 #include "admin/data/file_transfer.h"
 #include "admin/import/plan.h"
 #include "admin/import/report.h"
+#include "chatd/db/hold.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/out.h"
 #include "chatd/slack/body.h"
@@ -137,6 +138,12 @@ static int add_file(struct plan *plan, sqlite3_stmt *event, const json_t *staged
 
 /* ---- payloads ---- */
 
+static bool is_broadcast(sqlite3_stmt *event)
+{
+    return sqlite3_column_int(event, PLAN_KIND) == EVENT_MSG &&
+           sqlite3_column_int(event, PLAN_BROADCAST) != 0;
+}
+
 static json_t *list_of(sqlite3_stmt *event, int column)
 {
     return sql_text(event, column).len == 0 ? NULL : json_loads(stage_text(event, column), 0, NULL);
@@ -183,7 +190,7 @@ static int build_message(struct plan *plan, sqlite3_stmt *event, bool threaded,
     struct buf *out = draft->payload;
     int kind = sqlite3_column_int(event, PLAN_KIND), err = 0;
     if (kind != PLAN_LATE_FILE) buf_append(draft->text, sql_text(event, PLAN_TEXT));
-    if (kind == EVENT_MSG) add_mentions(plan, event, threaded, draft);
+    if (kind == EVENT_MSG) add_mentions(plan, event, threaded && !is_broadcast(event), draft);
     for (size_t i = 0; i < json_array_size(files) && err == 0; i++)
         if (kind != PLAN_LATE_FILE || i == (size_t)sqlite3_column_int(event, PLAN_FILE))
             err = add_file(plan, event, json_array_get(files, i), draft);
@@ -265,6 +272,7 @@ static void require_in_order(struct import_attempt *attempt, struct db_txn *txn)
     struct slice writer = slice_str(CHAT_IMPORT_WRITER);
     db_check(txn, (struct txn_check){.kind = TXN_IF_LAST, .number = attempt->last});
     db_if_version(txn, slice_str(CHAT_IMPORT_REPLACED), plan->replaced_version);
+    stored_guard(plan, txn);
     /* Never write plaintext into an encrypted chat. A chat in use is encrypted if it has a
      * CHAT_ROSTER. A new chat cannot be encrypted until an import sets CHAT_IMPORT_WHOLE. */
     db_if_absent(txn, slice_str(plan->live ? CHAT_ROSTER : CHAT_IMPORT_WHOLE));
@@ -289,6 +297,7 @@ static void send_record(struct import_attempt *attempt, sqlite3_stmt *event,
                                 .tags = draft->tags,
                                 .tags_count = draft->tags_count};
     if (record.kind == EVENT_MSG) record.flags = step->threaded ? RECORD_LISTED : RECORD_COUNTED;
+    if (is_broadcast(event)) record.flags |= RECORD_COUNTED;
     txn->txn.producer =
         task_format(draft->task, "%s/%s", stage_text(event, PLAN_USER), attempt->device);
     txn->txn.n = stage_next_number(stage, sql_text(event, PLAN_USER));
@@ -304,6 +313,15 @@ static void send_record(struct import_attempt *attempt, sqlite3_stmt *event,
                                       .checks_count = txn->txn.checks_count};
     attempt->pending_count++;
     client_txn(draft->task->client, &request->txn);
+}
+
+/* A concurrent deletion of the message may already have made its copies for the legal hold. */
+static int preserve_change(struct import_attempt *attempt, const struct event_draft *draft)
+{
+    await_responses(attempt, attempt->pending_count);
+    if (attempt->err != 0 || attempt->plan->stage->err != 0) return 0;
+    return hold_preserve_change(draft->task, attempt->plan->chat, attempt->last + 1,
+                                buf_bytes(draft->payload));
 }
 
 static int send_event(struct import_attempt *attempt, sqlite3_stmt *event,
@@ -324,6 +342,8 @@ static int send_event(struct import_attempt *attempt, sqlite3_stmt *event,
     add_time(attempt, event, &draft);
     if (step->to != 0) out_key_uint(draft.payload, "to", step->to);
     if (err == 0) send_record(attempt, event, step, &draft);
+    if (err == 0 && attempt->plan->hold_version != 0 && hold_keeps_change((unsigned)kind))
+        err = preserve_change(attempt, &draft);
     task_free_since(task, mark);
     return err;
 }

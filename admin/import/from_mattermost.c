@@ -131,7 +131,9 @@ static int import_user(struct mattermost *from, json_t *user)
                                          .username = username,
                                          .mail = json_member_text(user, "email"),
                                          .guest = strstr(roles, "system_guest") != NULL,
-                                         .gone = time_of(user, "delete_at") > 0});
+                                         .gone = time_of(user, "delete_at") > 0,
+                                         .listed = true});
+    stage_time(from->stage, time_of(user, "delete_at"));
     for (size_t i = 0; i < json_array_size(teams); i++)
         import_memberships(from, username, json_array_get(teams, i));
     if (strstr(roles, "system_admin") != NULL) stage_left_out(from->stage, SKIP_ADMINS, username);
@@ -297,6 +299,8 @@ static void import_message(struct mattermost *from, json_t *post, const char *ch
              hash64_pair(slice_str(json_member_text(post, "message")),
                          slice_str(json_member_text(json_array_get(files, 0), "path"))));
     import_departure(from, post, chat);
+    stage_time(from->stage, time_of(post, "create_at"));
+    stage_time(from->stage, time_of(post, "edit_at"));
     if (reason != NULL) {
         stage_skip(from->stage, STAGED_MESSAGE, reason, json_member_text(post, "type"));
         return;
@@ -386,6 +390,9 @@ static int import_line(void *arg, json_t *line)
     struct mattermost *from = arg;
     const char *type = json_member_text(line, "type");
     if (!from->versioned) {
+        const char *created = json_member_text(json_object_get(line, "info"), "created");
+        sqlite3_stmt *seconds = stage_query(from->stage, "SELECT strftime('%s', ?)", "s", created);
+        stage_time(from->stage, stage_number(from->stage, seconds) * 1000);
         from->versioned = json_integer_value(json_object_get(line, "version")) == 1;
         return from->versioned
                    ? 0

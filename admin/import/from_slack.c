@@ -68,14 +68,16 @@ static int read_user(void *arg, json_t *user)
         stage_row(slack->stage,
                   stage_query(slack->stage, "SELECT 1 FROM people WHERE key = ?", "s", key)))
         return 0;
-    stage_person(slack->stage,
-                 &(struct staged_person){.key = key,
-                                         .name = name,
-                                         .username = username,
-                                         .mail = json_member_text(profile, "email"),
-                                         .bot = bot,
-                                         .guest = guest || external,
-                                         .gone = is_true(user, "deleted") || external});
+    stage_person(slack->stage, &(struct staged_person){.key = key,
+                                                       .name = name,
+                                                       .username = username,
+                                                       .mail = json_member_text(profile, "email"),
+                                                       .bot = bot,
+                                                       .guest = guest || external,
+                                                       .gone = is_true(user, "deleted") || external,
+                                                       .listed = !external});
+    stage_time(slack->stage,
+               (int64_t)(uint32_t)json_integer_value(json_object_get(user, "updated")) * 1000);
     if (bot) stage_name(slack->stage, json_member_text(profile, "bot_id"), name);
     if (is_true(user, "is_admin")) stage_left_out(slack->stage, SKIP_ADMINS, name);
     if (!bot && json_member_text(profile, "image_original")[0] != '\0')

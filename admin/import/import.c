@@ -11,7 +11,7 @@
 #include "admin/import/report.h"
 
 struct import_options {
-    const char *files, *emails, *encoding, *report, *replace;
+    const char *files, *emails, *encoding, *report, *replace, *changed_address;
     bool unconfirmed, keep_public, dry_run;
 };
 
@@ -27,6 +27,10 @@ static const struct command_option OPTIONS[] = {
      OPTION_NONEMPTY(import_options, encoding)},
     {"unconfirmed", NULL, "Also match accounts by email addresses that are not confirmed",
      OPTION_FLAG(import_options, unconfirmed)},
+    {"changed-address", "match|create",
+     "Match users whose email address has changed since an earlier import to their accounts, or "
+     "create new ones (default: refuse the archive)",
+     OPTION_NONEMPTY(import_options, changed_address)},
     {"keep-public", NULL,
      "Let everyone read public channels that only some workspaces or teams could read",
      OPTION_FLAG(import_options, keep_public)},
@@ -140,7 +144,8 @@ static int write_cluster(struct cli *cli, struct import *import)
     int rv = record_begin(cli, cli->link, "import", replaced, import->source->name, &audit);
     if (rv != 0) return rv;
     on_interrupt(interrupted_writing);
-    int err = accounts_create(import);
+    int err = account_access_narrow(import);
+    if (err == 0) err = accounts_create(import);
     if (err == 0) err = chats_write(import);
     if (err == 0) err = emoji_write(import);
     if (err == 0) err = import->stage.err;
@@ -150,7 +155,8 @@ static int write_cluster(struct cli *cli, struct import *import)
 
 static int run_dry(struct import *import)
 {
-    int err = chats_write(import);
+    int err = account_access_narrow(import);
+    if (err == 0) err = chats_write(import);
     if (err == 0) err = emoji_write(import);
     return err != 0 || import->stage.err != 0 ? write_failed(import, err) : 0;
 }
@@ -224,17 +230,22 @@ static int import_archive(struct cli *cli, struct import *import)
     import->stage.yield = NULL;
     task_destroy(heartbeat.task);
     if (rv == 0) rv = report_finish(import, options->report);
-    if (rv == 0 && !import->dry_run) rv = erased_check_again(import);
     return rv != 0 ? rv : check_complete(import);
 }
 
 static int run(struct cli *cli)
 {
     const struct import_options *options = cli->options;
-    struct import import = {.archive = {.stage = &import.stage,
+    struct import import = {.cli = cli,
+                            .archive = {.stage = &import.stage,
                                         .path = cli->words[0],
                                         .keep_public = options->keep_public},
                             .dry_run = options->dry_run};
+    if (strcmp(options->changed_address, "match") == 0) import.changed_address = CHANGED_MATCH;
+    if (strcmp(options->changed_address, "create") == 0) import.changed_address = CHANGED_CREATE;
+    if (options->changed_address[0] != '\0' && import.changed_address == CHANGED_REFUSE)
+        return cli_fail(EXIT_USAGE, "--changed-address must be match or create, not \"%.80s\"",
+                        options->changed_address);
     int rv = cli_acts(cli);
     if (rv != 0) return rv;
     on_interrupt(interrupted_reading);
@@ -254,7 +265,8 @@ const struct command COMMAND_IMPORT = {
     .details =
         "ARCHIVE is a zip file, an unpacked folder, or Mattermost's .jsonl file. Users are matched "
         "to existing accounts by email address. If the command is interrupted, run it again. A "
-        "later or repaired archive adds what is missing.",
+        "later or repaired archive adds what is missing. A newer one first applies its removals, "
+        "deactivations and private channels, and deletes no message.",
     .example =
         "parley import slack-export.zip --dry-run --report skipped.csv\n"
         "parley import slack-export.zip",

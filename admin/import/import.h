@@ -4,7 +4,8 @@
  *   1. recognize.c detects the archive's format.
  *   2. The reader for that format (source.h) parses it into a staging database (stage.h).
  *   3. accounts.c and erased.c match the archive's users to accounts.
- *   4. chats.c compares each chat with the cluster, and writes what is missing.
+ *   4. chats.c compares each chat with the cluster, and writes what is missing. The files in later/
+ *      first take away the access that has ended since an earlier import.
  *   5. report.c prints the summary.
  *
  * Nothing is written to the cluster until all messages have been read. The ids of users and chats
@@ -25,13 +26,18 @@ struct tally {
     uint64_t read, imported, present, skipped;
 };
 
+/* What to do with a user who was imported before, but with another email address. */
+enum changed_address { CHANGED_REFUSE, CHANGED_MATCH, CHANGED_CREATE };
+
 struct import {
+    const struct cli *cli;
     struct cli_link *link;
     struct task *task; /* The same as link->task. */
     struct stage stage;
     struct archive archive;
     const struct source *source;
     bool dry_run;
+    enum changed_address changed_address;
     bool repeated; /* An earlier import has created one of the archive's groups. */
     struct tally tally[STAGED_TYPES];
     struct { /* Totals of this run that `tally` does not cover. */
@@ -66,9 +72,21 @@ MUST_CHECK int accounts_create(struct import *import);
  * this between accounts_match and accounts_create. */
 MUST_CHECK int erased_find(struct import *import);
 
-/* Fail if a user was erased after erased_find, because the erasure may have missed what the import
- * wrote. Returns 0, or an exit code after printing an error for each such user. */
-MUST_CHECK int erased_check_again(struct import *import);
+/* Deactivate accounts and make them guests, as the archive says. This never gives a right back.
+ * Call this after erased_find, and before accounts_create. */
+MUST_CHECK int account_access_narrow(struct import *import);
+
+/* Derive an id from a user's key in the archive and their email address. The address is included
+ * because two source servers may have the same usernames. */
+struct slice usernames_derive_id(struct import *import, struct slice key, struct slice email);
+/* Return the prefix of the IMPORT_STATUS keys of the archive's user `key`. */
+struct slice usernames_status_prefix(struct import *import, struct slice key);
+/* List the accounts in the archive's channels from earlier imports. */
+MUST_CHECK int usernames_load(struct import *import);
+/* Take an account off that list, because it belongs to a user of the archive. */
+void usernames_take(struct import *import, struct slice account);
+/* Set *account to the listed account that an earlier import gave to the user `key`, or to empty. */
+MUST_CHECK int usernames_find(struct import *import, struct slice key, struct slice *account);
 
 /* Find the chat that --replace names, and check that it can be replaced. This writes nothing.
  * Returns 0, or an exit code after printing an error. */

@@ -20,10 +20,13 @@ struct imported_chat chat_of(struct import *import, sqlite3_stmt *row)
         .stage = &import->stage,
         .task = import->task,
         .key = stage_text(row, KEY),
-        .kind = (enum staged_kind)sqlite3_column_int(row, KIND),
+        .source_kind = (enum staged_kind)sqlite3_column_int(row, KIND),
         .titled = title.len > 0,
         .archived = title.len > 0 && sqlite3_column_int(row, ARCHIVED) != 0,
         .origin = hash64_pair(slice_str(import->source->name), sql_text(row, KEY))};
+    chat.kind = chat.source_kind;
+    if (chat.kind == STAGED_LIMITED)
+        chat.kind = import->archive.keep_public ? STAGED_OPEN : STAGED_PRIVATE;
     stage_place_from(&import->stage, row, PLACE);
     members_plan(&chat);
     chat.title = task_copy(import->task, chat.titled ? title : members_title(&chat));

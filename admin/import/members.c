@@ -1,14 +1,13 @@
 /* admin/import/members.c -- the members of an imported chat: see chat.h.
  *
  * The members of a new group join before its first event, so that they can read all events. A later
- * import adds only users who have never been members. */
+ * import adds users who have never been members, or whom only an import has removed. */
 #include "admin/cli/sync.h"
 #include "admin/import/chat.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/roster.h"
 #include "chatd/proto/out.h"
-#include "chatd/proto/scan.h"
 #include "log/base/bytes.h"
 
 enum {
@@ -17,7 +16,7 @@ enum {
 };
 
 /* The values of the `state` column in the `roster` table. */
-enum { MISSING, ADDED, PRESENT, FORMER, ERASED, BOT, UNNEEDED };
+enum { MISSING, ADDED, PRESENT, FORMER, ERASED, BOT, UNNEEDED, OUTDATED, DEPARTED };
 
 struct member_batch {
     unsigned count;
@@ -28,18 +27,20 @@ struct member_batch {
 /* ---- the archive's members ---- */
 
 /* The sort order matters, because the first row becomes the channel's owner. Bots are kept as
- * members only in direct chats. */
+ * members only in direct chats. A user who is deactivated in the archive may have an active account
+ * here that no import created, and must not get a channel's messages through it. */
 void members_plan(struct imported_chat *chat)
 {
     stage_do(chat->stage, "DELETE FROM roster", "");
     stage_do(chat->stage,
              "INSERT INTO roster(id, name, leads, state, copies, file, line)"
              " SELECT id, name, max(leads), CASE WHEN id IN erased THEN ? WHEN bot AND ? THEN ?"
-             "  ELSE ? END AS state, count(*), m.file, m.line"
+             "  WHEN min(gone AND listed AND known) AND ? THEN ? ELSE ? END AS state,"
+             " count(*), m.file, m.line"
              " FROM members m CROSS JOIN people ON key = person WHERE chat = ? GROUP BY id"
              " ORDER BY state, bot, gone, guest, max(leads) DESC, min(m.rowid)",
-             "iiiis", (int64_t)ERASED, (int64_t)(chat->kind != STAGED_DIRECT), (int64_t)BOT,
-             (int64_t)MISSING, chat->key);
+             "iiiiiis", (int64_t)ERASED, (int64_t)(chat->kind != STAGED_DIRECT), (int64_t)BOT,
+             (int64_t)chat->titled, (int64_t)DEPARTED, (int64_t)MISSING, chat->key);
 }
 
 struct slice members_title(struct imported_chat *chat)
@@ -90,6 +91,8 @@ bool members_tally(struct imported_chat *chat, bool chat_skipped)
         [ERASED] = "records of erased users",
         [BOT] = "bots as members of groups",
         [UNNEEDED] = "guessed owners of groups that already have an owner",
+        [OUTDATED] = "members in an archive that is older than one imported before",
+        [DEPARTED] = "members who are deactivated in the archive, and already have an account",
     };
     struct tally *tally = &chat->import->tally[STAGED_MEMBER];
     uint64_t before = tally->imported;
@@ -97,7 +100,7 @@ bool members_tally(struct imported_chat *chat, bool chat_skipped)
         stage_query(chat->stage, "SELECT state, name, copies, file, line FROM roster", "");
     while (stage_row(chat->stage, row)) {
         int state = chat_skipped ? MISSING : sqlite3_column_int(row, STATE);
-        bool named = state == FORMER || state == BOT || state == UNNEEDED;
+        bool named = state != MISSING && state != ERASED;
         stage_place_from(chat->stage, row, PLACE);
         /* Count each archive user separately, because several of them can map to the same
          * account. */
@@ -155,6 +158,15 @@ static int mark_listed(struct imported_chat *chat)
     return err;
 }
 
+/* A user whom an import removed has returned in the source, and may join again. */
+static void mark_returned(struct imported_chat *chat)
+{
+    stage_do(chat->stage,
+             "UPDATE roster SET state = ? WHERE state = ? AND (SELECT by_import AND kind = ?"
+             " FROM member_events WHERE user = id ORDER BY seq DESC)",
+             "iii", (int64_t)MISSING, (int64_t)FORMER, (int64_t)EVENT_KICK);
+}
+
 /* Former members are recognized by their read cursors, which remain after a member leaves. */
 int members_compare(struct imported_chat *chat, const struct plan *plan, bool *related)
 {
@@ -163,10 +175,11 @@ int members_compare(struct imported_chat *chat, const struct plan *plan, bool *r
     *related = true;
     if (plan->ignore_stream && !chat->exists) return 0;
     int err = mark_users(chat, scan_attributes(task, chat->id, CHAT_MEMBER), PRESENT, &count);
-    if (err == 0 && plan->live)
-        err = mark_users(chat, scan_attributes(task, chat->id, CHAT_BAN), FORMER, &count);
     if (err == 0 && plan->live) err = mark_users(chat, scan_read_cursors(chat), FORMER, &count);
     if (err == 0 && plan->live) err = mark_listed(chat);
+    mark_returned(chat);
+    if (err == 0 && plan->live)
+        err = mark_users(chat, scan_attributes(task, chat->id, CHAT_BAN), FORMER, &count);
     bool empty = !stage_row(
         chat->stage,
         stage_query(chat->stage, "SELECT 1 FROM stored WHERE message AND NOT erased", ""));
@@ -200,12 +213,6 @@ void members_event(struct db_txn *txn, enum event_kind kind, const struct list_e
     db_append(txn, (struct txn_record){.kind = (uint16_t)kind, .payload = buf_bytes(payload)});
 }
 
-bool members_event_is(const struct record_view *record)
-{
-    struct slice value;
-    return record->kind == EVENT_JOIN && scan_member(event_body(record), "import", &value);
-}
-
 void members_advance(struct db_txn *txn, struct slice user, struct txn_advance to)
 {
     static const char *const CURSORS[] = {CHAT_DELIVERED, CHAT_READ};
@@ -222,9 +229,9 @@ static int add_to_lists(struct imported_chat *chat, struct member_batch *batch)
     return task_wait(chat->task);
 }
 
-static int join_early(struct imported_chat *chat, const struct member_batch *batch)
+static int join_early(struct imported_chat *chat, const struct member_batch *batch,
+                      struct db_txn *txn)
 {
-    struct db_txn *txn = db_txn(chat->task, chat->id);
     db_if_absent(txn, slice_str(CHAT_IMPORT_WHOLE));
     for (unsigned i = 0; i < batch->count; i++) {
         struct slice key = db_name(chat->task, CHAT_MEMBER, batch->entries[i].user);
@@ -236,9 +243,8 @@ static int join_early(struct imported_chat *chat, const struct member_batch *bat
 
 /* Add members to a chat that is in use. This writes a normal join event, so the outbox job updates
  * their chat lists if the import crashes. */
-static int join_late(struct imported_chat *chat, struct member_batch *batch)
+static int join_late(struct imported_chat *chat, struct member_batch *batch, struct db_txn *txn)
 {
-    struct db_txn *txn = db_txn(chat->task, chat->id);
     db_if_absent(txn, slice_str(CHAT_IMPORT_REPLACED));
     roster_if_plain(txn);
     for (unsigned i = 0; i < batch->count; i++) {
@@ -257,10 +263,16 @@ static int join_late(struct imported_chat *chat, struct member_batch *batch)
 
 /* Add the next batch of missing members, or return ERR_NOT_FOUND if none are left. The members of a
  * direct chat join later, when its import completes. */
-static int add_batch(struct imported_chat *chat, bool live, int64_t *after)
+static int add_batch(struct imported_chat *chat, const struct plan *plan, int64_t *after)
 {
     struct member_batch batch = {.count = 0};
     int64_t last = *after;
+    if (chat->kind != STAGED_DIRECT)
+        stage_do(chat->stage,
+                 "UPDATE roster SET state = iif(id IN erased, ?, ?) WHERE state = ?"
+                 " AND (id IN erased OR ?)",
+                 "iiii", (int64_t)ERASED, (int64_t)OUTDATED, (int64_t)MISSING,
+                 (int64_t)plan_is_outdated(plan));
     sqlite3_stmt *row = stage_query(
         chat->stage, "SELECT n, id, leads FROM roster NOT INDEXED WHERE n > ? AND state = ?", "ii",
         *after, (int64_t)MISSING);
@@ -274,8 +286,11 @@ static int add_batch(struct imported_chat *chat, bool live, int64_t *after)
     }
     if (batch.count == 0) return ERR_NOT_FOUND;
     int err = 0;
+    struct db_txn *txn = db_txn(chat->task, chat->id);
+    stored_guard(plan, txn);
+    db_if_version(txn, slice_str(CHAT_IMPORT_APPLIED), plan->applied.version);
     if (!chat->import->dry_run && chat->kind != STAGED_DIRECT)
-        err = live ? join_late(chat, &batch) : join_early(chat, &batch);
+        err = plan->live ? join_late(chat, &batch, txn) : join_early(chat, &batch, txn);
     if (err != 0) return err;
     for (unsigned i = 0; i < batch.count; i++)
         set_state(chat, batch.entries[i].user, ADDED);
@@ -293,7 +308,7 @@ int members_add(struct imported_chat *chat, struct plan *plan)
     for (struct conflicts conflicts = conflicts_begin(chat->task); err == 0;
          task_free_since(chat->task, mark)) {
         bool related;
-        err = add_batch(chat, plan->live, &after);
+        err = add_batch(chat, plan, &after);
         if (err != ERR_REJECTED) continue;
         err = conflicts_pause(&conflicts);
         if (err == 0) err = stored_sync(plan);

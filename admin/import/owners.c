@@ -40,8 +40,6 @@ static void assign_owner(struct stage *stage, const char *chat, const char *titl
     stage_remark(stage, "note", "channels without members, given to their creator or another user",
                  detail);
     stage_member(stage, chat, stage_text(owner, 0), true);
-    stage_do(stage, "UPDATE members SET guessed = 1 WHERE chat = ? AND person = ?", "ss", chat,
-             stage_text(owner, 0));
 }
 
 /* Add everyone who wrote in a direct chat as a member. This is safe because nobody is ever removed
@@ -72,5 +70,6 @@ void owners_assign(struct stage *stage)
             assign_owner(stage, stage_text(chat, 0), stage_text(chat, 1));
         else
             assign_authors(stage, stage_text(chat, 0));
+        stage_do(stage, "UPDATE members SET guessed = 1 WHERE chat = ?", "s", stage_text(chat, 0));
     }
 }

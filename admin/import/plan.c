@@ -39,6 +39,7 @@ int64_t plan_make(struct plan *plan, const char *key)
     stage_do(stage, "DELETE FROM plan", "");
     stage_do(stage, "DELETE FROM stored", "");
     stage_do(stage, "DELETE FROM stored_files", "");
+    stage_do(stage, "DELETE FROM member_events", "");
     (void)stage_row_with_progress(
         stage,
         stage_query(stage,
@@ -59,7 +60,8 @@ sqlite3_stmt *plan_pending(struct plan *plan)
     return stage_query(
         plan->stage,
         "SELECT p.n, p.at, p.kind, p.user, e.text, e.name, e.mentions, e.files,"
-        "  p.file, e.edited, p.user IN erased, e.about IS NOT NULL, e.root_at, e.hash,"
+        "  p.file, e.edited, e.broadcast,"
+        "  p.user IN erased, e.about IS NOT NULL, e.root_at, e.hash,"
         "  t.seq, t.state, t.threaded, s.erased, iif(s.listed, s.ref, 0), s.user, s.hash"
         " FROM plan p CROSS JOIN events e ON e.rowid = p.event"
         " LEFT JOIN plan t ON t.n = coalesce(p.parent,"
@@ -85,9 +87,14 @@ static seq_t find_root(struct plan *plan, sqlite3_stmt *event)
                     "i", (int64_t)sqlite3_column_int64(event, ROOT_AT)));
 }
 
+static int64_t expired_until(const struct plan *plan)
+{
+    return plan->expired_ms > plan->too_old_ms ? plan->expired_ms : plan->too_old_ms;
+}
+
 static struct plan_step decide_message(struct plan *plan, sqlite3_stmt *event)
 {
-    if (sqlite3_column_int64(event, PLAN_AT) <= plan->expired_ms)
+    if (sqlite3_column_int64(event, PLAN_AT) <= expired_until(plan))
         return (struct plan_step){.state = PLAN_EXPIRED};
     seq_t root = sqlite3_column_int(event, HAS_TARGET) ? find_root(plan, event) : 0;
     return (struct plan_step){.state = PLAN_SENT, .ref = root, .threaded = root != 0};
@@ -212,6 +219,64 @@ void plan_set_state(struct plan *plan, int64_t row, enum plan_state state)
     stage_do(plan->stage, "UPDATE plan SET state = ? WHERE n = ?", "ii", (int64_t)state, row);
 }
 
+bool plan_adds_messages(struct plan *plan)
+{
+    return stage_row(plan->stage,
+                     stage_query(plan->stage,
+                                 "SELECT 1 FROM plan WHERE state = 0 AND kind = ? AND at > ?"
+                                 " AND user NOT IN erased",
+                                 "ii", (int64_t)EVENT_MSG, expired_until(plan)));
+}
+
+/* ---- imported messages that have no match in the archive ---- */
+
+void plan_channel_copies(struct plan *plan)
+{
+    struct stage *stage = plan->stage;
+    stage_do(stage,
+             "INSERT INTO plan(event, at, kind, user, state, seq, parent)"
+             " SELECT event, p.at, p.kind, p.user, ?, s.seq, n FROM plan p"
+             " CROSS JOIN events e ON e.rowid = event"
+             " CROSS JOIN stored s ON s.at = p.at AND s.user = p.user"
+             " WHERE broadcast AND state != 0 AND unmatched AND NOT listed GROUP BY s.seq",
+             "i", (int64_t)PLAN_PRESENT);
+    stage_do(stage,
+             "UPDATE stored SET unmatched = 0 WHERE seq IN"
+             " (SELECT seq FROM plan WHERE parent IS NOT NULL)",
+             "");
+    /* A message's edit is staged directly after it. */
+    stage_do(stage,
+             "INSERT INTO plan(event, at, kind, user, parent)"
+             " SELECT e.rowid, p.at, e.kind, p.user, n FROM plan p"
+             " CROSS JOIN events e ON e.rowid = event + 1 WHERE parent IS NOT NULL AND e.kind = ?",
+             "i", (int64_t)EVENT_EDIT);
+}
+
+/* An export of a date range lacks all earlier messages, so those get only one remark per chat. */
+void plan_report_missing(struct plan *plan, struct slice title)
+{
+    struct stage *stage = plan->stage;
+    char detail[KEY_BYTES_MAX];
+    bool earlier = false;
+    sqlite3_stmt *row = stage_query(stage,
+                                    "SELECT seq, at < (SELECT min(at) FROM plan) FROM stored"
+                                    " WHERE unmatched AND NOT erased AND at <= ? ORDER BY seq",
+                                    "i", stage->archive_ms);
+    while (stage_row(stage, row)) {
+        if (sqlite3_column_type(row, 1) == SQLITE_NULL || sqlite3_column_int(row, 1)) {
+            earlier = true;
+            continue;
+        }
+        snprintf(detail, sizeof(detail), "%.200s (event %s)", (const char *)title.data,
+                 stage_text(row, 0));
+        stage_remark(stage, "kept", "imported messages that the archive lacks", detail);
+    }
+    if (earlier)
+        stage_remark(stage, "kept",
+                     "chats with imported messages from before the archive's first one",
+                     title.data);
+}
+
 /* ---- counting ---- */
 
 enum { FILES_ROW, FILES_STATE, FILES_LIST, FILES_AT, FILES_FILE, FILES_LINE };
@@ -254,7 +319,7 @@ bool plan_files(struct plan *plan)
         stage_query(plan->stage,
                     "SELECT n, state, files, coalesce(s.at, p.at), e.file, line FROM plan p"
                     " CROSS JOIN events e ON e.rowid = event LEFT JOIN stored s ON s.seq = p.seq"
-                    " WHERE p.kind = ? AND files IS NOT NULL",
+                    " WHERE p.kind = ? AND files IS NOT NULL AND parent IS NULL",
                     "i", (int64_t)EVENT_MSG);
     while (stage_row(plan->stage, message)) {
         json_t *files = json_loads(stage_text(message, FILES_LIST), 0, NULL);

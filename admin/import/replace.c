@@ -78,7 +78,7 @@ static int check_chat(struct imported_chat *chat)
     struct db_scan *scan = scan_records(task, chat->id);
     seq_t last = replaced.value.len == 8 ? get_u64(replaced.value.data) : 0;
     for (struct record_view record; scan_next_record(scan, &record) && record.seq == last + 1;) {
-        if (!imported_is(&record) && !members_event_is(&record))
+        if (!imported_is(&record) && !stored_is_import_notice(&record))
             return refuse(
                 chat,
                 task_format(task, "it has changed since its import (event %" PRIu64 " is a `%s`)",

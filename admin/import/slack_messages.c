@@ -212,21 +212,10 @@ static const char *reason_to_skip(const json_t *message)
     return time_of(json_member_text(message, "ts")) == 0 ? SKIP_UNDATED : NULL;
 }
 
-/* If a thread reply was also sent to the channel, stage a second copy for the channel. Skip the
- * copy if the archive lacks the thread's root. The reply itself then goes to the channel. */
-static void read_broadcast(struct stage *stage, const json_t *message, struct staged_message copy)
+static bool is_broadcast(const json_t *message)
 {
-    char key[TS_BYTES_MAX + sizeof("/channel")];
-    bool broadcast = has_subtype(message, "thread_broadcast") ||
-                     is_true(message, "reply_broadcast") || is_true(message, "is_thread_broadcast");
-    if (!broadcast || copy.root == NULL ||
-        !stage_row(stage, stage_query(stage, "SELECT 1 FROM events WHERE chat = ? AND key = ?",
-                                      "ss", copy.chat, copy.root)))
-        return;
-    snprintf(key, sizeof(key), "%s/channel", copy.key);
-    copy.key = key;
-    copy.root = NULL;
-    (void)stage_message(stage, &copy);
+    return has_subtype(message, "thread_broadcast") || is_true(message, "reply_broadcast") ||
+           is_true(message, "is_thread_broadcast");
 }
 
 static void message_stage(struct slack_chat *chat, json_t *message)
@@ -243,6 +232,7 @@ static void message_stage(struct slack_chat *chat, json_t *message)
                                     .person = read_author(stage, message),
                                     .root = root[0] == '\0' || strcmp(root, ts) == 0 ? NULL : root,
                                     .root_at_ms = time_of(root),
+                                    .broadcast = is_broadcast(message),
                                     .at_ms = time_of(ts),
                                     .edited_ms = huddle ? 0 : time_of(edited),
                                     .as = json_member_text(message, "username"),
@@ -255,7 +245,7 @@ static void message_stage(struct slack_chat *chat, json_t *message)
         buf_str(&text, EMPTY_ROOT);
     staged.text = buf_bytes(&text);
     if (stage_message(stage, &staged)) read_reactions_and_pin(chat, message, &staged);
-    read_broadcast(stage, message, staged);
+    stage_time(stage, staged.edited_ms);
     json_decref(staged.mentions);
     json_decref(staged.files);
     buf_free(&text);
@@ -271,6 +261,7 @@ int slack_message_read(void *arg, json_t *message)
     if (has_subtype(message, "channel_leave") || has_subtype(message, "group_leave"))
         owners_note_departure(stage, chat->key, json_member_text(message, "user"),
                               time_of(json_member_text(message, "ts")));
+    stage_time(stage, time_of(json_member_text(message, "ts")));
     if (reason == NULL)
         message_stage(chat, message);
     else

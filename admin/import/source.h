@@ -26,11 +26,11 @@ MUST_CHECK int source_recognize(struct archive *archive, const struct source **s
 /* Return the kind for a public channel that only some teams or workspaces could see. */
 static inline enum staged_kind source_limited_channel(struct archive *archive, const char *title)
 {
-    if (archive->keep_public) return STAGED_OPEN;
-    stage_remark(archive->stage, "made private",
-                 "public channels of one of several workspaces or teams (see --keep-public)",
-                 title);
-    return STAGED_PRIVATE;
+    if (!archive->keep_public)
+        stage_remark(archive->stage, "made private",
+                     "public channels of one of several workspaces or teams (see --keep-public)",
+                     title);
+    return STAGED_LIMITED;
 }
 
 /* Reasons for skipping a record, shared by all sources. */

@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include "admin/cli/output.h"
 #include "chatd/accounts/account.h"
@@ -38,7 +39,11 @@ static const char TABLES[] =
      * the existing account. */
     "CREATE TABLE people(key TEXT PRIMARY KEY, name TEXT, mail TEXT, bot INT, gone INT, guest INT,"
     "    id TEXT, known INT DEFAULT 0, username TEXT, file INT, line INT, supplied TEXT,"
-    "    supplied_file INT, supplied_line INT, login TEXT, link TEXT) WITHOUT ROWID;"
+    "    supplied_file INT, supplied_line INT, login TEXT, link TEXT, listed INT)"
+    "    WITHOUT ROWID;"
+    /* The accounts that earlier imports may have given to the archive's users (usernames.c). */
+    "CREATE TABLE earlier(id TEXT, derived TEXT, login TEXT, PRIMARY KEY(id, derived))"
+    "    WITHOUT ROWID;"
     "CREATE TABLE names(key TEXT PRIMARY KEY, name TEXT) WITHOUT ROWID;"
     "CREATE TABLE logins(stream TEXT PRIMARY KEY, known INT) WITHOUT ROWID;"
     /* Who created or left a chat (owners.c). */
@@ -58,13 +63,13 @@ static const char TABLES[] =
      * event changes. */
     "CREATE TABLE events(chat TEXT, at INT, kind INT, key TEXT, about TEXT, person TEXT, file INT,"
     "    line INT, hash INT, root_at INT, edited INT, name TEXT, mentions TEXT, files TEXT,"
-    "    text TEXT);"
+    "    text TEXT, broadcast INT);"
     "CREATE UNIQUE INDEX events_key ON events(chat, key);"
     "CREATE TABLE emoji(name TEXT UNIQUE, path TEXT, file INT, line INT);"
     /* The next tables describe the chat that is being written (see plan.h). In `plan`, `seq` is the
      * seq of the event's record, and `root` that of its thread. `loose` marks a reply that is
      * written outside its thread. For a PLAN_LATE_FILE, `parent` is the message's row and `file` is
-     * the attachment's index. */
+     * the attachment's index. See plan_channel_copies for the other rows with a `parent`. */
     "CREATE TABLE plan(n INTEGER PRIMARY KEY, event INT, at INT, kind INT, key TEXT, threaded INT,"
     "    user TEXT, state INT DEFAULT 0, seq INT, root INT, loose INT, parent INT, file INT);"
     "CREATE INDEX plan_key ON plan(key) WHERE key IS NOT NULL;"
@@ -87,6 +92,9 @@ static const char TABLES[] =
     "CREATE INDEX stored_ref ON stored(ref, kind) WHERE ref != 0;"
     "CREATE INDEX stored_native ON stored(seq) WHERE NOT imported AND kind IN (1, 20);"
     "CREATE TABLE stored_files(at INT, file TEXT, PRIMARY KEY(at, file)) WITHOUT ROWID;"
+    /* A row for each user whom a stored join, leave or kick names. */
+    "CREATE TABLE member_events(user TEXT, seq INT, kind INT, by_import INT, by_self INT,"
+    "    PRIMARY KEY(user, seq)) WITHOUT ROWID;"
     "CREATE TABLE roster(n INTEGER PRIMARY KEY, id TEXT UNIQUE, name TEXT, leads INT, state INT,"
     "    copies INT, file INT, line INT);"
     "CREATE TABLE followers(key TEXT PRIMARY KEY) WITHOUT ROWID;"
@@ -233,6 +241,11 @@ static void name_apply(struct stage *stage, const char *key)
              "s", key);
 }
 
+void stage_time(struct stage *stage, int64_t at_ms)
+{
+    if (at_ms > stage->archive_ms && at_ms / 1000 <= time(nullptr)) stage->archive_ms = at_ms;
+}
+
 void stage_person(struct stage *stage, const struct staged_person *person)
 {
     struct slice name = cut(person->name, ACCOUNT_NAME_BYTES_MAX);
@@ -240,11 +253,11 @@ void stage_person(struct stage *stage, const struct staged_person *person)
     if (name.len == 0) name = slice_str("?");
     struct slice mail = text_trim(slice_str(person->mail == NULL ? "" : person->mail));
     stage_do(stage,
-             "INSERT OR IGNORE INTO people(key, name, mail, bot, gone, guest, username, file, line)"
-             " VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?)",
-             "sbbiiisii", person->key, name, shorten(mail, LOGIN_BYTES_MAX), (int64_t)person->bot,
+             "INSERT OR IGNORE INTO people(key, name, mail, bot, gone, guest, username, file, line,"
+             " listed) VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+             "sbbiiisiii", person->key, name, shorten(mail, LOGIN_BYTES_MAX), (int64_t)person->bot,
              (int64_t)person->gone, (int64_t)person->guest, person->username, stage->file,
-             stage->line);
+             stage->line, (int64_t)person->listed);
     if (sqlite3_changes(stage->db) > 0) name_apply(stage, person->key);
 }
 
@@ -358,18 +371,18 @@ static bool piece_add(struct stage *stage, const struct staged_message *message,
     char *files = dump_range(message->files, number * FILES_MAX, FILES_MAX);
     char *mentions = number > 0 ? NULL : dump_range(message->mentions, 0, MENTIONS_MAX);
     stage_do(stage,
-             "INSERT OR IGNORE INTO events VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?)",
-             "siisssiiiibssb", message->chat, message->at_ms, (int64_t)EVENT_MSG,
+             "INSERT OR IGNORE INTO events VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?)",
+             "siisssiiiibssbi", message->chat, message->at_ms, (int64_t)EVENT_MSG,
              number == 0 ? message->key : NULL, message->root, message->person, stage->file,
              stage->line, stage_hash(text), message->root_at_ms, cut(message->as, ID_BYTES_MAX),
-             mentions, files, text);
+             mentions, files, text, (int64_t)message->broadcast);
     free(files);
     free(mentions);
     bool added = sqlite3_changes(stage->db) > 0;
     if (added && number == 0 && message->edited_ms > 0)
         stage_do(stage,
                  "INSERT INTO events SELECT chat, at, ?, NULL, key, person, file, line, hash, 0, ?,"
-                 " name, NULL, files, text FROM events WHERE rowid = last_insert_rowid()",
+                 " name, NULL, files, text, 0 FROM events WHERE rowid = last_insert_rowid()",
                  "ii", (int64_t)EVENT_EDIT, message->edited_ms);
     return added;
 }

@@ -24,6 +24,8 @@ struct stage {
     void *yield_arg;
     /* The current location in the archive. `file` is an id in the `places` table. */
     int64_t file, line;
+    /* The latest time in the archive, which tells a newer archive from an older one. */
+    int64_t archive_ms;
     unsigned statements_count; /* Private from here on. */
     struct {
         const char *text;
@@ -57,10 +59,15 @@ uint64_t stage_next_number(struct stage *stage, struct slice user);
 
 /* ---- staging records; a key is an id or name from Slack or Mattermost ---- */
 
+/* Note a time that occurs in the archive. Times in the future are ignored. */
+void stage_time(struct stage *stage, int64_t at_ms);
+
 struct staged_person {
     const char *key, *name, *mail;
     const char *username;  /* Optional; the --emails file may use it instead of the key. */
-    bool bot, guest, gone; /* `gone` means deactivated in Slack or Mattermost. */
+    bool bot, guest, gone; /* `gone` means that a new account starts deactivated. */
+    /* The archive lists the user as one of its own, so `guest` and `gone` are not just assumed. */
+    bool listed;
 };
 /* Stage a user. Duplicate keys are ignored. */
 void stage_person(struct stage *stage, const struct staged_person *person);
@@ -70,10 +77,12 @@ void stage_name(struct stage *stage, const char *key, const char *name);
 /* Append "@NAME" to `text`, and the key to `mentions`. Returns false for an unknown key. */
 bool stage_mention(struct stage *stage, const char *key, struct buf *text, json_t *mentions);
 
+/* CHAT_IMPORT_APPLIED stores these numbers. */
 enum staged_kind {
     STAGED_OPEN,    /* A group that everybody may join. */
     STAGED_PRIVATE, /* A private group. If untitled, it is named after its members. */
     STAGED_DIRECT,
+    STAGED_LIMITED, /* A public channel that only some workspaces or teams could see. */
 };
 /* Stage a chat. Duplicate keys are ignored. */
 void stage_chat(struct stage *stage, const char *key, enum staged_kind kind, const char *title,
@@ -88,6 +97,7 @@ struct staged_message {
     const char *root; /* The key of the thread's root, or NULL. */
     /* The root's timestamp, for finding a root that was in an earlier archive. */
     int64_t root_at_ms;
+    bool broadcast; /* The reply was also sent to the channel. */
     int64_t at_ms;
     int64_t edited_ms; /* When the message was last edited, or 0 if never. */
     struct slice text; /* In Parley's Markdown. */

@@ -12,9 +12,11 @@
  * A message in the archive is never imported if it could be one that was deleted. */
 #include "admin/import/original_times.h"
 #include "admin/import/plan.h"
+#include "chatd/admin/retention.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/files/file.h"
 #include "chatd/proto/json.h"
+#include "chatd/proto/scan.h"
 #include "chatd/slack/body.h"
 #include "log/base/bytes.h"
 #include "log/stream/tags.h"
@@ -194,6 +196,23 @@ static bool is_late_file(const struct record_view *record)
     return record->ref != 0;
 }
 
+bool stored_is_import_notice(const struct record_view *record)
+{
+    struct slice value;
+    return !event_posted(record) && scan_member(event_body(record), "import", &value);
+}
+
+static void add_member_event(struct stage *stage, const struct record_view *record)
+{
+    struct slice users;
+    if (!scan_member(event_body(record), "users", &users)) return;
+    stage_do(stage,
+             "INSERT OR IGNORE INTO member_events SELECT value, ?, ?, ?, value = ?"
+             " FROM json_each(?)",
+             "iiibb", (int64_t)record->seq, (int64_t)record->kind,
+             (int64_t)stored_is_import_notice(record), event_user(record), users);
+}
+
 static void add_record(struct scan_state *reading, const struct record_view *record)
 {
     struct plan *plan = reading->plan;
@@ -221,6 +240,11 @@ static void add_record(struct scan_state *reading, const struct record_view *rec
              record->kind == EVENT_EDIT ? payload_number(record, IMPORTED_EDITED) : 0);
     if (has_files) add_files(plan->stage, record, at_ms);
     if (message && erased) add_deleted(reading, record->seq, at_ms);
+    if (message && !clamped && at_ms <= record->time_ms && plan->applied.version == 0 &&
+        plan->applied.time_ms < at_ms)
+        plan->applied.time_ms = at_ms;
+    if (record->kind == EVENT_JOIN || record->kind == EVENT_LEAVE || record->kind == EVENT_KICK)
+        add_member_event(plan->stage, record);
     if (record->kind == EVENT_DEL)
         stage_do(plan->stage, "UPDATE stored SET erased = 1 WHERE seq = ?", "i",
                  (int64_t)record->ref);
@@ -342,6 +366,78 @@ static void match(struct plan *plan, seq_t after)
         left = apply_rule(plan, RULES[i], from_ms, to_ms);
 }
 
+/* ---- the conditions of writing ---- */
+
+/* An erasure marks the user first, and then rewrites CHAT_IMPORT_FENCE in each chat. So either this
+ * sees the mark, or the erasure sees all that is written with the fence's current version. */
+static int find_erased(struct plan *plan)
+{
+    struct task *task = plan->task;
+    const struct task_block *mark = task_mark(task);
+    sqlite3_stmt *user = stage_query(
+        plan->stage,
+        "SELECT user FROM plan UNION SELECT id FROM roster EXCEPT SELECT id FROM erased", "");
+    for (size_t count = DB_PARALLEL_MAX; count == DB_PARALLEL_MAX; task_free_since(task, mark)) {
+        struct store_query *queries = task_alloc(task, DB_PARALLEL_MAX * sizeof(*queries));
+        int errs[DB_PARALLEL_MAX];
+        for (count = 0; count < DB_PARALLEL_MAX && stage_row(plan->stage, user); count++)
+            queries[count] = query_attributes(db_name(task, USER_STREAM, sql_text(user, 0)),
+                                              slice_str(USER_ERASED), 1);
+        if (count > 0) db_query_all(task, queries, errs, count);
+        for (size_t i = 0; i < count; i++) {
+            if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) return errs[i];
+            if (errs[i] == 0 && queries[i].rows_count > 0)
+                stage_do(plan->stage, "INSERT OR IGNORE INTO erased VALUES(?)", "b",
+                         slice_from(queries[i].stream, strlen(USER_STREAM)));
+        }
+    }
+    return 0;
+}
+
+/* Messages that are too old for the retention policy are not added to a chat that is in use.
+ * Appended after newer events, they would stay until those expire. */
+static int read_policy(struct plan *plan, struct slice policy)
+{
+    struct item_view own = find_item(policy, slice_str(KEEP_MS));
+    uint64_t keep_ms = keep_number(own.value);
+    int err = own.version == 0 ? retention_default_of(plan->task, plan->chat, &keep_ms) : 0;
+    if (keep_ms > 0) plan->too_old_ms = env_wall_ms(plan->task->env) - (int64_t)keep_ms;
+    return err;
+}
+
+static int read_guards(struct plan *plan, struct slice steps)
+{
+    enum { POLICY_KEYS_MAX = 16 };
+    struct slice policy;
+    uint64_t fence = find_item(steps, slice_str(CHAT_IMPORT_FENCE)).version;
+    int err = db_list(plan->task, plan->chat, slice_str(KEEP_PREFIX), POLICY_KEYS_MAX, &policy);
+    if (err != 0) return err;
+    uint64_t hold = find_item(policy, slice_str(KEEP_HOLD)).version;
+    if (plan->guarded && fence == plan->fence_version && hold == plan->hold_version) return 0;
+    plan->guarded = true;
+    plan->fence_version = fence;
+    plan->hold_version = hold;
+    plan->too_old_ms = 0;
+    if (plan->extends && hold == 0) err = read_policy(plan, policy);
+    return err != 0 ? err : find_erased(plan);
+}
+
+void stored_guard(const struct plan *plan, struct db_txn *txn)
+{
+    db_if_version(txn, slice_str(CHAT_IMPORT_FENCE), plan->fence_version);
+    db_if_version(txn, slice_str(KEEP_HOLD), plan->hold_version);
+}
+
+static void read_applied(struct plan *plan, struct item_view item)
+{
+    struct reader r = reader_of(item.value);
+    if (item.version == 0) return;
+    plan->applied.version = item.version;
+    plan->applied.time_ms = (int64_t)read_u64(&r);
+    plan->applied.kind = read_u8(&r);
+    plan->applied.closing = read_u8(&r) != 0;
+}
+
 static int sync_stream(struct plan *plan)
 {
     struct slice steps;
@@ -355,7 +451,10 @@ static int sync_stream(struct plan *plan)
     plan->live = find_item(steps, slice_str(CHAT_IMPORT_WHOLE)).version != 0;
     plan->times->len = 0;
     buf_append(plan->times, times.value);
-    err = read_records(plan, replaced.value.len == 8 ? get_u64(replaced.value.data) : 0);
+    read_applied(plan, find_item(steps, slice_str(CHAT_IMPORT_APPLIED)));
+    err = read_guards(plan, steps);
+    if (err == 0)
+        err = read_records(plan, replaced.value.len == 8 ? get_u64(replaced.value.data) : 0);
     if (err == 0) match(plan, before);
     return err != 0 ? err : plan->stage->err;
 }

@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "chatd/db/bulk/batch.h"
+#include "chatd/db/conflicts.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 #include "raft/part/keep.h"
@@ -36,12 +38,30 @@ static int read_record(struct task *task, struct slice stream, seq_t seq, struct
     return next_record(&rows, out) && !(out->flags & RECORD_ERASED) ? 0 : ERR_NOT_FOUND;
 }
 
+/* The copies are in another stream than the hold, so a transaction cannot check the hold itself. It
+ * checks HELD_FENCE instead, which hold_purge rewrites before it deletes the copies. */
+struct hold {
+    struct slice chat;
+    uint64_t fence; /* The version of HELD_FENCE at a time when the hold was not lifted yet. */
+};
+
+static int hold_begin(struct task *task, struct slice chat, struct hold *hold, bool *held)
+{
+    struct item_view fence = {0};
+    int err = hold_read(task, chat, held);
+    if (err == 0 && *held)
+        err = db_get(task, db_name(task, HELD_STREAM, chat), slice_str(HELD_FENCE), &fence);
+    *hold = (struct hold){chat, fence.version};
+    return err == 0 && *held ? hold_read(task, chat, held) : err;
+}
+
 /* Build a transaction that saves a copy under `key`. It replaces an earlier copy, which after a
  * restore may be of another event with the same seq. */
-static struct db_txn *copy_txn(struct task *task, struct slice chat, struct slice key,
+static struct db_txn *copy_txn(struct task *task, struct hold hold, struct slice key,
                                struct slice payload)
 {
-    struct db_txn *txn = db_txn(task, db_name(task, HELD_STREAM, chat));
+    struct db_txn *txn = db_txn(task, db_name(task, HELD_STREAM, hold.chat));
+    db_if_version(txn, slice_str(HELD_FENCE), hold.fence);
     db_put(txn, (struct txn_set){.key = key, .flags = TXN_SET_STAMP});
     db_append(txn, (struct txn_record){.kind = HELD_PAYLOAD, .payload = payload});
     return txn;
@@ -59,24 +79,24 @@ static int read_copy(struct task *task, struct slice chat, struct slice key, str
     return err;
 }
 
-static int copy_payload(struct task *task, struct slice chat, seq_t seq)
+static int copy_payload(struct task *task, struct hold hold, seq_t seq)
 {
     const struct task_block *mark = task_mark(task);
     struct record_view record;
-    int err = read_record(task, chat, seq, &record);
-    if (err == 0) err = db_commit(copy_txn(task, chat, event_key(task, seq), record.payload));
+    int err = read_record(task, hold.chat, seq, &record);
+    if (err == 0) err = db_commit(copy_txn(task, hold, event_key(task, seq), record.payload));
     task_free_since(task, mark);
     return err == ERR_NOT_FOUND ? 0 : err;
 }
 
 /* Copy the events at the ascending seqs in `picks`, several at a time. */
-static int copy_picked(struct task *task, struct slice chat, struct slice picks)
+static int copy_picked(struct task *task, struct hold hold, struct slice picks)
 {
     const struct task_block *mark = task_mark(task);
     for (; picks.len > 0; task_free_since(task, mark)) {
         struct db_txn *txns[PARALLEL_COPIES_MAX];
         size_t count = 0;
-        struct store_query query = query_page(STORE_PICKED, chat, PARALLEL_COPIES_MAX);
+        struct store_query query = query_page(STORE_PICKED, hold.chat, PARALLEL_COPIES_MAX);
         query.picks = picks;
         query.with_hidden = true;
         int err = db_query(task, &query);
@@ -86,7 +106,7 @@ static int copy_picked(struct task *task, struct slice chat, struct slice picks)
         for (struct record_view record; next_record(&rows, &record); last = record.seq) {
             CHECK(count < PARALLEL_COPIES_MAX);
             if (!(record.flags & RECORD_ERASED))
-                txns[count++] = copy_txn(task, chat, event_key(task, record.seq), record.payload);
+                txns[count++] = copy_txn(task, hold, event_key(task, record.seq), record.payload);
         }
         if (count > 0) err = db_commit_all(txns, NULL, count);
         if (err != 0) return err;
@@ -97,14 +117,14 @@ static int copy_picked(struct task *task, struct slice chat, struct slice picks)
 }
 
 /* Copy the edits, reactions and pins of the message at `seq`, which are erased along with it. */
-static int copy_dependents(struct task *task, struct slice chat, seq_t seq)
+static int copy_dependents(struct task *task, struct hold hold, seq_t seq)
 {
     const struct task_block *mark = task_mark(task);
     uint8_t after[QUERY_AFTER_BYTES] = {0};
     int err = 0;
     put_u64(after, seq);
     for (bool more = true; more && err == 0; task_free_since(task, mark)) {
-        struct store_query query = query_page(STORE_ABOUT, chat, PAGE_ROWS);
+        struct store_query query = query_page(STORE_ABOUT, hold.chat, PAGE_ROWS);
         struct buf *picks = task_buf(task);
         query.picks = (struct slice){after, sizeof(seq)};
         query.after = (struct slice){after, sizeof(after)};
@@ -119,7 +139,7 @@ static int copy_dependents(struct task *task, struct slice chat, seq_t seq)
             put_u64(after + sizeof(seq), ref.seq);
             if (hold_keeps_change(ref.kind)) buf_u64(picks, ref.seq);
         }
-        if (err == 0) err = copy_picked(task, chat, buf_bytes(picks));
+        if (err == 0) err = copy_picked(task, hold, buf_bytes(picks));
     }
     return err;
 }
@@ -129,20 +149,33 @@ bool hold_keeps_change(unsigned kind)
     return kind == EVENT_EDIT || kind == EVENT_REACT || kind == EVENT_PIN;
 }
 
+static int preserve_event(struct task *task, struct slice chat, seq_t seq)
+{
+    struct hold hold;
+    bool held;
+    int err = hold_begin(task, chat, &hold, &held);
+    if (err != 0 || !held || seq == 0) return err;
+    err = copy_payload(task, hold, seq);
+    return err != 0 ? err : copy_dependents(task, hold, seq);
+}
+
+static int preserve_value(struct task *task, struct slice chat, struct slice key,
+                          struct slice value)
+{
+    struct hold hold;
+    bool held;
+    int err = hold_begin(task, chat, &hold, &held);
+    return err != 0 || !held ? err : db_commit(copy_txn(task, hold, key, value));
+}
+
 int hold_preserve(struct task *task, struct slice chat, seq_t seq)
 {
-    bool held;
-    int err = hold_read(task, chat, &held);
-    if (err != 0 || !held || seq == 0) return err;
-    err = copy_payload(task, chat, seq);
-    return err != 0 ? err : copy_dependents(task, chat, seq);
+    return RETRY_CONFLICTS(task, preserve_event(task, chat, seq));
 }
 
 int hold_preserve_change(struct task *task, struct slice chat, seq_t seq, struct slice payload)
 {
-    bool held;
-    int err = hold_read(task, chat, &held);
-    return err != 0 || !held ? err : db_commit(copy_txn(task, chat, event_key(task, seq), payload));
+    return RETRY_CONFLICTS(task, preserve_value(task, chat, event_key(task, seq), payload));
 }
 
 int hold_recover(struct task *task, struct slice chat, struct record_view *record)
@@ -157,7 +190,7 @@ int hold_preserve_name(struct task *task, struct slice chat, struct slice user)
     struct item_view name;
     int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_NAME), &name);
     if (err != 0 || name.value.len == 0) return err != 0 ? err : ERR_NOT_FOUND;
-    return db_commit(copy_txn(task, chat, KEY(HELD_NAME, user), name.value));
+    return RETRY_CONFLICTS(task, preserve_value(task, chat, KEY(HELD_NAME, user), name.value));
 }
 
 int hold_recover_name(struct task *task, struct slice chat, struct slice user, struct slice *name)
@@ -232,7 +265,13 @@ static int purge_copies(struct task *task, struct slice chat, const char *prefix
 
 int hold_purge(struct task *task, struct slice chat)
 {
-    int err = purge_copies(task, chat, HELD_EVENT);
+    bool held;
+    int err = hold_read(task, chat, &held);
+    if (err != 0 || held) return err;
+    struct db_txn *txn = db_txn(task, db_name(task, HELD_STREAM, chat));
+    db_set(txn, slice_str(HELD_FENCE), slice_str(""));
+    err = sync_commit(txn);
+    if (err == 0) err = purge_copies(task, chat, HELD_EVENT);
     return err != 0 ? err : purge_copies(task, chat, HELD_NAME);
 }
 

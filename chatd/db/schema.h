@@ -156,6 +156,10 @@ enum { INTENT_RECORDED = 100 };
 #define CHAT_IMPORT_REPLACED "import/replaced"
 /* Present, and empty, once the replaced group's records have been trimmed. */
 #define CHAT_IMPORT_ERASED "import/erased"
+/* The newest archive whose members and privacy were applied (struct applied_archive). */
+#define CHAT_IMPORT_APPLIED "import/applied"
+/* An empty value that every erasure rewrites, so that a running import notices the erasure. */
+#define CHAT_IMPORT_FENCE "import/fence"
 enum { CHAT_IMPORT_KEYS_MAX = 8 }; /* The limit for scanning all CHAT_IMPORT keys. */
 /* The attribute that marks a restored group as complete. Its value identifies the backup. */
 #define COPY_SOURCE "restored"
@@ -216,6 +220,8 @@ enum event_kind {
 #define HELD_EVENT "e/"     /* e/<seq in the chat> holds the seq of the event's copy, as a stamp. */
 /* name/<user> is stamped with the seq of the copy of an erased user's name. */
 #define HELD_NAME "name/"
+/* An empty value that is rewritten after a hold is lifted, so that no copy is saved late. */
+#define HELD_FENCE "fence"
 enum { HELD_PAYLOAD = 1 };
 /* The value of KEEP_HOLD if the chat was already encrypted. If a restore loses
  * the encryption, members can turn it on again despite the hold. */
@@ -671,6 +677,9 @@ enum audit_kind { AUDIT_BEGUN = 1, AUDIT_ENDED = 2 };
  * account is erased. The stream also maps derived group ids to existing channels
  * (admin/import/name_conflict.c). */
 #define IMPORT_STREAM "sys/import"
+/* s/<hash of a user's key in the archive>/<account> holds the u64 time of the newest archive that
+ * had the user, and a u8 with their restrictions in it (admin/import/later/account_access.c). */
+#define IMPORT_STATUS "s/"
 
 /* Each front-end with a search index registers a log store session on this stream
  * (chatd/search/rekey.h). */

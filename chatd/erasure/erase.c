@@ -244,6 +244,17 @@ static int drop_if_present(struct task *task, struct slice stream, struct slice 
     return sync_commit(txn);
 }
 
+/* Reject the transactions of an import that has not seen this erasure yet. */
+static int fence_import(struct task *task, struct slice chat)
+{
+    struct item_view origin;
+    int err = db_get(task, chat, slice_str(CHAT_IMPORT), &origin);
+    if (err != 0 || origin.version == 0) return err;
+    struct db_txn *txn = db_txn(task, chat);
+    db_set(txn, slice_str(CHAT_IMPORT_FENCE), slice_str(""));
+    return sync_commit(txn);
+}
+
 /* Carry out ERASURE_DROP, except for what drop_attributes does afterwards. */
 static int drop_row(struct erasure *erasure, const struct life_cycle *row, struct slice stream)
 {
@@ -267,6 +278,8 @@ static int erase_row(struct erasure *erasure, const struct life_cycle *row, stru
             return erase_files(erasure);
         case ERASURE_DROP:
             return drop_row(erasure, row, stream);
+        case ERASURE_IMPORT:
+            return fence_import(erasure->task, stream);
         case ERASURE_MEMBERSHIP:
             return erase_membership(erasure, stream);
         case ERASURE_EVENTS:

@@ -157,6 +157,5 @@ int erase_events(struct erasure *erasure, struct slice chat)
     if (err == 0 && held) err = preserve_name(erasure, chat);
     if (err == 0) err = delete_events(erasure, chat, held);
     erasure->chats_count++;
-    /* If the hold was lifted meanwhile, its purge may have missed the latest copies. */
-    return err != 0 || !held ? err : hold_purge(erasure->task, chat);
+    return err;
 }

@@ -71,6 +71,8 @@ static const struct line {
     {"chat.unarchive", NULL, "unarchived {on} {how}"},
     {"chat.delete", NULL, "deleted the channel {on} {how}"},
     {"chat.undelete", NULL, "brought back the channel {on} {how}"},
+    {"chat.private", NULL, "made {on} private"},
+    {"user.kick", NULL, "removed {on} from {how}"},
     {"hold.add", "end-to-end encrypted",
      "placed a legal hold on {on}, which is end-to-end encrypted"},
     {"hold.add", NULL, "placed a legal hold on {on}"},

@@ -69,6 +69,7 @@ enum erasure_action {
     ERASURE_FILES,     /* Collect the files, except those that another message or a hold needs. */
     ERASURE_DROP,      /* For OWNER_STREAM_USER and OWNER_KEY_USER. */
     /* Each of these has a function in chatd/erasure/erase.c. */
+    ERASURE_IMPORT,
     ERASURE_MEMBERSHIP,
     ERASURE_EVENTS,
     ERASURE_TIMERS,

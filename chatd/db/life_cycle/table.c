@@ -53,6 +53,8 @@ const struct life_cycle ANY_STREAM_ROWS[] = {
 };
 
 static const struct life_cycle CHAT_ROWS[] = {
+    {KEYS(CHAT_IMPORT_FENCE), OWNER_SYSTEM, PERMANENT,
+     INTERNAL, DO(ERASURE_IMPORT), NOT_EVIDENCE, AS_BACKED_UP},
     /* An erasure removes the member first, so that they cannot add events that it would miss. */
     {KEYS(CHAT_MEMBER), OWNER_KEY_USER, DELETED_BY("chat.leave, chat.kick, chat.delete"),
      EXPORTED_AS("chats"), DO(ERASURE_MEMBERSHIP), NO("events record each change"), REAPPLIED},
@@ -85,7 +87,7 @@ static const struct life_cycle CHAT_ROWS[] = {
     {KEYS(MEETING_KEY), BOOKKEEPING(DELETED_BY("the end of the call"))},
     {KEYS(CHAT_BANS, CHAT_MENTIONS_ALL, CHAT_REACTIONS_ERASED, CHAT_REPLIES, CHAT_IMPORT,
           CHAT_IMPORT_WHOLE, CHAT_IMPORT_LISTED, CHAT_IMPORT_WRITER, CHAT_IMPORT_REPLACED,
-          CHAT_IMPORT_ERASED, CHAT_PINS, CHAT_VIA_FENCE, COPY_SOURCE),
+          CHAT_IMPORT_ERASED, CHAT_IMPORT_APPLIED, CHAT_PINS, CHAT_VIA_FENCE, COPY_SOURCE),
      BOOKKEEPING(PERMANENT)},
     {0},
 };
@@ -203,7 +205,8 @@ const struct stream_kind STREAM_KINDS[] = {
     {HELD_STREAM, .rows = ROWS(
         {KEYS(STREAM_RECORDS, HELD_EVENT, HELD_NAME), OWNER_CHAT, DELETED_BY("parley hold lift"),
          NO("members are not told of holds"), NO("a hold overrides an erasure"), DO(HOLD_KEEPS),
-         ON_RESTORE("it follows the hold")})},
+         ON_RESTORE("it follows the hold")},
+        {KEYS(HELD_FENCE), BOOKKEEPING(PERMANENT)})},
     {THREADS_STREAM, .rows = ROWS(
         INTENT_RECORDS,
         {KEYS(ANY_KEY), OWNER_NAMED_USER, NO("it also records that a user has unfollowed"),

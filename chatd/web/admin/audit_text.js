@@ -114,6 +114,8 @@ const WORDS = new Map([
     ['report.delete', ({ on }) => t('Deleted the message in {on}', { on })],
     ['message.delete', ({ on, how }) => t('Deleted a message by {on} in {how}', { on, how })],
     ['chat.owner', ({ on, how }) => t('Transferred ownership of {on} {how}', { on, how })],
+    ['chat.private', ({ on }) => t('Made {on} private', { on })],
+    ['user.kick', ({ on, how }) => t('Removed {on} from {how}', { on, how })],
     ['chat.export', ({ on }) => (on === '' ? t('Exported all chats') : t('Exported {on}', { on }))],
     ['user.export', ({ on }) => t('Exported data for {on}', { on })],
     ['ldap.link', ({ on }) => t('Linked {on} to the company directory', { on })],

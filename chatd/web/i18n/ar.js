@@ -1356,6 +1356,8 @@ export default {
     'Removed a passkey': 'أزال مفتاح مرور',
     'Removed from saved': 'أُزيلت من المحفوظات',
     'Removed {on}': 'أزال {on}',
+    'Made {on} private': 'جعل {on} خاصة',
+    'Removed {on} from {how}': 'أزال {on} من {how}',
     'Removed {on} from the cluster': 'أزال {on} من العنقود',
     'Removed their authenticator app': 'أزال تطبيق المصادقة الخاص به',
     'Rename': 'إعادة التسمية',

@@ -1273,6 +1273,8 @@ export default {
     'Removed a passkey': 'Hat einen Passkey entfernt',
     'Removed from saved': 'Aus „Später“ entfernt',
     'Removed {on}': 'Hat {on} entfernt',
+    'Made {on} private': 'Hat {on} privat gemacht',
+    'Removed {on} from {how}': 'Hat {on} aus {how} entfernt',
     'Removed {on} from the cluster': 'Hat {on} aus dem Cluster entfernt',
     'Removed their authenticator app': 'Hat die eigene Authentifizierungs-App entfernt',
     'Rename': 'Umbenennen',

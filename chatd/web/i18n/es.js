@@ -1256,6 +1256,8 @@ export default {
     'Removed a passkey': 'Quitó una llave de acceso',
     'Removed from saved': 'Se quitó de guardados',
     'Removed {on}': 'Quitó a {on}',
+    'Made {on} private': 'Hizo privado {on}',
+    'Removed {on} from {how}': 'Quitó a {on} de {how}',
     'Removed {on} from the cluster': 'Quitó {on} del clúster',
     'Removed their authenticator app': 'Quitó su aplicación de autenticación',
     'Rename': 'Cambiar nombre',

@@ -1286,6 +1286,8 @@ export default {
     'Removed a passkey': 'A supprimé une clé d’accès',
     'Removed from saved': 'Retiré des messages enregistrés',
     'Removed {on}': 'A retiré {on}',
+    'Made {on} private': 'A rendu {on} privé',
+    'Removed {on} from {how}': 'A retiré {on} de {how}',
     'Removed {on} from the cluster': 'A retiré {on} du cluster',
     'Removed their authenticator app': 'A supprimé son application d’authentification',
     'Rename': 'Renommer',

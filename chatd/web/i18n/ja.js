@@ -1237,6 +1237,8 @@ export default {
     'Removed a passkey': 'パスキーを削除しました',
     'Removed from saved': '保存済みから削除しました',
     'Removed {on}': '{on}を削除しました',
+    'Made {on} private': '{on}をプライベートにしました',
+    'Removed {on} from {how}': '{on}を{how}から削除しました',
     'Removed {on} from the cluster': '{on}をクラスターから削除しました',
     'Removed their authenticator app': '自分の認証アプリを削除しました',
     'Rename': '名前を変更',

@@ -1,7 +1,7 @@
 """A legal hold also stops commands that are already running.
 
 A relay in front of the node adds the hold just before it forwards the destructive transaction.
-It can also erase a user.
+It can also erase a user, or lift the hold.
 """
 import contextlib
 import os
@@ -9,20 +9,25 @@ import select
 import socket
 import socketserver
 import threading
+import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from kit import PORT, TESTED, ClusterCase, at, cli, main, zipped
 
+THEN = 1500000000  # Seconds.
 
-def archive(text, second=0):
-    messages = [{"user": "Ubob", "ts": f"150000000{second}.000100", "text": text,
-                 "reactions": [{"name": "tada", "users": ["Ubob"]}]}]
-    members = ["Ualice", "Ubob"]
+
+def archive(text: str, second: int = 0, members: Sequence[str] = ("Ualice", "Ubob"), author: str = "Ubob",
+            key: str = "C1", private: bool = False) -> Path:
+    messages = [{"user": author, "ts": f"{THEN + second}.000100", "text": text,
+                 "reactions": [{"name": "tada", "users": [author]}]}]
+    users = ["Ualice", "Ubob"]
     return zipped("archive.zip", {
-        "users.json": [{"id": key, "name": key[1:], "profile": {"email": f"{key[1:]}@a.example"}} for key in members],
-        "channels.json": [{"id": "C1", "name": "falcon", "members": members}],
-        "dms.json": [{"id": "D1", "members": members}],
-        "falcon/2017-07-14.json": messages, "D1/2017-07-14.json": messages})
+        "users.json": [{"id": user, "name": user[1:], "profile": {"email": f"{user[1:]}@a.example"}} for user in users],
+        "channels.json": [{"id": key, "name": "falcon", "members": members, "is_private": private}],
+        "dms.json": [{"id": "D1", "members": users}],
+        "falcon/2017-07-14.json": messages, "D1/2017-07-14.json": messages * (key == "C1")})
 
 
 class HoldRace(ClusterCase):
@@ -70,13 +75,49 @@ class HoldRace(ClusterCase):
         cli("import", archive("new")).ok()
         self.assertNotIn("evidence", cli("chat", "tail", self.channel).ok().out)
 
-    def test_an_import_reports_a_user_who_is_erased_while_it_writes(self) -> None:
-        self.trigger = self.channel, "too late"
+    def test_an_import_writes_nothing_of_a_user_who_is_erased_meanwhile(self) -> None:
+        # The user has nothing in this channel yet, so the erasure appends no event that would stop the import.
+        cli("import", archive("evidence", members=["Ualice"], author="Ualice", key="C2")).ok()
+        (chat,) = {chat["c"] for chat in cli("chat", "list", "--json").ok().json} - {self.channel, self.direct}
+        self.trigger = chat, "too late"
         self.interfere = lambda _: cli("user", "erase", "--yes", "bob@a.example", "--nodes", at(2)).ok()
-        result = cli("import", archive("too late", second=1), build=TESTED)
-        result.want("the import fails", 1, "erased during the import")
-        cli("user", "erase", "--yes", result.stderr.rpartition("parley user erase ")[2].partition("`")[0]).ok()
-        self.assertNotIn("too late", cli("chat", "tail", self.channel).ok().out)
+        result = cli("import", archive("too late", 1, members=["Ualice"], key="C2"), build=TESTED)
+        self.assertNotIn("too late", cli("chat", "tail", chat).ok().out)
+        result.want("the import goes on", 0, "records of erased users")
+
+    def test_an_import_adds_no_expired_message_after_a_hold_is_lifted(self) -> None:
+        cli("import", archive("recent", int(time.time()) - THEN - 60, key="C2")).ok()
+        (chat,) = {chat["c"] for chat in cli("chat", "list", "--json").ok().json} - {self.channel, self.direct}
+        cli("retention", chat, "--yes", "--days", 30).ok()
+        cli("hold", "add", chat).ok()
+        self.trigger = chat, "too old"
+        self.interfere = lambda _: cli("hold", "lift", "--yes", chat, "--nodes", at(2)).ok()
+        cli("import", archive("too old", key="C2"), build=TESTED).ok()
+        self.assertEqual(self.trigger, (), "the hold was lifted")
+        self.assertNotIn("too old", cli("chat", "tail", chat).ok().out)
+
+    def test_an_older_archive_does_not_publish_what_an_unfinished_import_wrote(self) -> None:
+        older = archive("public", members=["Ualice", "Ubob"], key="C2").rename("older.zip")
+        self.trigger = "import/whole", "keep_times"
+        self.interfere = lambda _: cli("import", older, "--nodes", at(2), build=TESTED).ok()
+        cli("import", archive("secret", 1, members=["Ualice"], key="C2", private=True)).ok()
+        self.assertEqual(self.trigger, (), "the older archive completed the channel")
+        (chat,) = {chat["c"] for chat in cli("chat", "list", "--json").ok().json} - {self.channel, self.direct}
+        self.cluster.front(1, nodes=at(1), unrestricted_key="*")
+        bob = self.cluster.user(cli("user", "show", "bob@a.example", "--json").ok().json["user"])
+        self.assertEqual(bob.ask("hist", c=chat, fold=True, preview=True).get("code"), 404)
+
+    def test_an_edit_leaves_no_copy_after_the_hold_is_lifted(self) -> None:
+        self.cluster.front(1, nodes=at(1), unrestricted_key="*")
+        cli("hold", "add", self.channel).ok()
+        self.trigger = f"held/{self.channel}", "edited"
+        self.interfere = lambda _: cli("hold", "lift", "--yes", self.channel, "--nodes", at(2)).ok()
+        bob = self.cluster.user(cli("user", "show", "bob@a.example", "--json").ok().json["user"])
+        bob.send(self.channel, "edited", k="edit", re=1)
+        self.assertEqual(self.trigger, (), "the hold was lifted")
+        bob.send(self.channel, k="del", re=1)
+        cli("hold", "add", self.channel).ok()
+        self.assertEqual(cli("hold", "lift", self.channel, "--dry-run", "--json").ok().json["deleted"], 0)
 
     def test_an_erasure_stops_and_the_next_run_keeps_copies(self):
         self.trigger = self.channel, "erased"

@@ -158,14 +158,27 @@ class Later(unittest.TestCase):
         imported(team.archive([said("bob", 60, "late reply", root=10)]), build=BUILD)
         self.assertEqual(alice.events(chat)[-1]["th"], 1)
 
-    def test_a_reply_is_not_confused_with_its_copy_in_the_channel(self):
+    def test_a_reply_that_was_also_sent_to_the_channel_is_one_message(self) -> None:
+        team = Team("both")
+        archive = [team.said("alice", 10, "root"), team.said("bob", 20, "reply", 10, subtype="thread_broadcast")]
+        alice, chat = team.first(archive)
+        self.assertEqual(imported(team.archive(archive), build=BUILD)["messages"], (2, 0, 2, 0))
+        _, reply = alice.events(chat)
+        self.assertEqual((reply["th"], reply["broadcast"], alice.chats()["both"]["unread"]), (1, True, 0))
+        self.assertEqual([event["s"] for event in alice.events(chat, fold=True)], [1, 2])
+
+    def test_a_reply_that_version_0_5_stored_twice_is_edited_in_both_places(self) -> None:
         team = Team("copy")
         root, reply = team.said("alice", 10, "root"), team.said("bob", 20, "before", 10, [("alice", "wave")])
-        helper("import", team.archive([root, reply]))
-        later = team.archive([root, {**reply, "text": "converted differently", "subtype": "thread_broadcast"}])
-        for added in 1, 0:
-            counts = imported(later, build=BUILD)
-            self.assertEqual((counts["messages"][1], counts["reactions"][1]), (added, 0))
+        alice, chat = team.first([root, reply, team.said("bob", 20, "before", ts=ts(20) + "1")])
+        reply.update(text="after", subtype="thread_broadcast", edited={"ts": ts(21)})
+        later = team.archive([root, reply])
+        for _ in range(2):
+            counts = imported(later)
+            self.assertEqual((counts["messages"], counts["reactions"]), ((2, 0, 2, 0), (1, 0, 1, 0)))
+            self.assertNotIn("lacks", REPORT.read_text())
+        self.assertEqual([(e["re"], e["b"]["text"]) for e in alice.events(chat) if e["k"] == "edit"],
+                         [(2, "after"), (4, "after")])
 
     def test_nothing_that_was_removed_comes_back(self):
         team = Team("gone")
@@ -210,20 +223,22 @@ class Later(unittest.TestCase):
         alice, bob = team.user("alice"), team.user("bob")
         bob.send(direct(alice, bob), k="del", re=1)
 
-        def added(channel="Cmoved", **user):
+        def added(channel="Cmoved", options=(), **user):
             later = zipped("moved.zip", {
                 "users.json": [{"id": team.key("alice"), "name": "alice", "profile": {"email": "alice@moved.example"}},
                                {"id": team.key("bob"), **user}],
                 "channels.json": [{"id": channel, "name": "moved"}],
                 "dms.json": [{"id": "Dmoved", "members": [team.key("alice"), team.key("bob")]}],
                 "Dmoved/2017-07-14.json": private})
-            counts = imported(later, "--dry-run", build=BUILD)
+            counts = imported(later, "--dry-run", *options, build=BUILD)
             return counts["users"][1], counts["messages"][1]
 
         self.assertEqual(added(name="bob", profile={"email": "new@moved.example"}), (0, 0))
         self.assertEqual(added(name="deactivateduser", deleted=True), (0, 0))
         # Programs that convert other exports to Slack's format give different people the same id.
-        self.assertEqual(added(name="carol", profile={"email": "carol@moved.example"})[0], 1)
+        carol = {"name": "carol", "profile": {"email": "carol@moved.example"}}
+        self.assertRaisesRegex(AssertionError, "--changed-address", added, **carol)
+        self.assertEqual(added(options=["--changed-address", "create"], **carol)[0], 1)
         self.assertEqual(added("Cother", name="bob", profile={"email": "bob@other.example"})[0], 1)
         helper("user", "erase", "--yes", bob.id)
         self.assertEqual(added(name="deactivateduser", deleted=True), (0, 0))
