@@ -25,8 +25,8 @@ UNMARKED = {
                          r"|usergroup.set:add",
     "a fixed syntax": r".*:(tz|sha256)|push.set:quiet(_days)?|push.add:keys|chat.mine:mute|admin.set:value"
                       r"|find:has|activity:kinds|hello:v|timer\.\w+:repeat",
-    "names something that exists": r"usergroup.(get|members|delete|link|unlink):handle|emoji.(get|remove):names?|command:name"
-                                   r"|action:(action|value)|chat.direct:to",
+    "names something that exists": r"usergroup.(get|members|delete|link|unlink):handle|emoji.(get|remove):names?"
+                                   r"|command:name|action:(action|value)|chat.direct:to",
     "belongs to an application, and not to a user": r"stream\..*",
     "needs a browser session; traces_test covers logins": r"me.pass.*|.*:old|user.login:login",
     "needs another server": r"push.add:token|usergroup.set:(ldap|oidc)",
