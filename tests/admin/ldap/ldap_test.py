@@ -3,6 +3,7 @@ import json
 import os
 import re
 import socket
+import time
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
@@ -296,6 +297,24 @@ class OpenLdap(LdapCase):
         set_type("staff", logins[:6])
         self.sync()
         self.assertEqual((readers(), passkey.attempt(), attempt(logins[0])), (logins[6:], "AUTH", "ok"))
+
+    def test_a_changed_company_password_ends_what_the_old_one_has_granted(self):
+        directory = self.begin("anna", "ben")
+        policy = directory.dn("policy")
+        directory.modify(ldif(policy, objectClass=["device", "pwdPolicy"], cn="policy", pwdAttribute="userPassword"))
+        directory.restart(f"overlay ppolicy\nppolicy_default {policy}")
+        thief, ben = log_in("anna"), log_in("ben")
+        passkey = Passkey(thief)
+        directory.set("anna", userPassword="a new password")
+        changed_s = int(time.time())
+        self.assertEqual(self.sync(), [("log out after a password change", "Anna")])
+        self.assertEqual([thief.ask("me.get"), passkey.attempt(), ben.ask("me.get")], ["AUTH", "AUTH", "ok"])
+
+        thief = log_in("anna", "a new password")
+        until(lambda: int(time.time()) > changed_s, "the directory's clock shows a new second")
+        directory.set("anna", userPassword="a third password")
+        anna = log_in("anna", "a third password")
+        self.assertEqual((self.sync(), thief.ask("me.get"), anna.ask("me.get")), ([], "AUTH", "ok"))
 
     def test_an_outage_is_an_error_at_once_and_locks_people_out_after_a_day(self):
         directory = self.begin("anna", "ben", ldap_sync_interval=1)

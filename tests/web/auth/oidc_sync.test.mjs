@@ -112,6 +112,19 @@ test('roles follow the provider without a login, on any number of front-ends', a
     assert.equal(audit.match(/"operator":"single sign-on"/g).length, 2);
 });
 
+test('channels follow the provider’s groups without a login', async () => {
+    const [boss, zoe] = [await bySingleSignOn('boss'), await bySingleSignOn('zoe')];
+    const { c } = await boss.ask('chat.new', { key: 'board', title: 'board' });
+    await boss.ask('usergroup.set', { handle: 'leads', oidc: 'admins' });
+    await boss.ask('usergroup.link', { handle: 'leads', c });
+    const isMember = async () => (await zoe.status('hist', { c })) === 200;
+    assert.equal(await isMember(), false);
+    provider.admins = ['boss', 'zoe'];
+    await until('she has joined', isMember);
+    provider.admins = ['boss'];
+    await until('she has left', async () => !(await isMember()));
+});
+
 test('an outage is an error at once, and locks people out after a day', async () => {
     const [zoe, max] = [await bySingleSignOn('zoe'), await bySingleSignOn('max')];
     await afterSyncs('max');
