@@ -6,6 +6,7 @@
  * Failure modes: after an interruption, the next backup reuses complete files and deletes partial
  * ones. If an earlier file is missing or damaged, its data is copied again. */
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "admin/backup/at_rest.h"
 #include "admin/backup/chain.h"
@@ -38,6 +39,7 @@
 #include "admin/data/hot_rule.h"
 #include "chatd/proto/json.h"
 #include "raft/program/device.h"
+#include "raft/program/typo.h"
 
 struct backup_options {
     struct folder_options folder;
@@ -413,10 +415,26 @@ static int enter_destination(struct job *job)
     return rv != 0 || job->repository.id == 0 ? rv : enter_month(job);
 }
 
+/* A mistyped subcommand must not succeed as a backup to a new folder of that name. */
+static int refuse_subcommand(const char *folder)
+{
+    static const char *const NAMES[] = {"continuous",  "forget",   "init",   "list",  "restore",
+                                        "revocations", "settings", "status", "verify"};
+    for (size_t i = 0; i < ARRAY_COUNT(NAMES) && strchr(folder, '/') == NULL; i++)
+        if (typo_distance(slice_str(folder), slice_str(NAMES[i])) != TYPO_UNRELATED &&
+            access(folder, F_OK) != 0)
+            return cli_fail(EXIT_USAGE,
+                            "backup has no subcommand \"%s\": see `parley backup --help`. To back "
+                            "up to a new folder of that name, write ./%s",
+                            folder, folder);
+    return 0;
+}
+
 static int run(struct cli *cli)
 {
     struct job job = {.cli = cli, .options = cli->options};
-    int rv = cli->words[0] == NULL ? machine_require_own(cli, "backup needs FOLDER") : 0;
+    int rv = cli->words[0] == NULL ? machine_require_own(cli, "backup needs FOLDER")
+                                   : refuse_subcommand(cli->words[0]);
     if (rv == 0) rv = nodes_poll(cli, &job.survey);
     if (rv != 0) return rv;
     rv = nodes_check(&job);

@@ -289,8 +289,11 @@ static int consider_backup(struct backup_search *search)
     int rv = restore->deleted && has_segments(search) ? add_segments(search, &first) : 0;
     if (rv != 0 || first == 0) return rv;
     search->seen = true;
-    search->found = search->chosen =
-        first == 1 || first < restore->original.first || restore->options->until_ms != 0;
+    /* Repeating the command that has brought back a deleted channel must not copy it. */
+    bool copies_intact = restore->deleted || restore->cli->words[1] != NULL;
+    search->found = search->chosen = (first == 1 && copies_intact) ||
+                                     first < restore->original.first ||
+                                     restore->options->until_ms != 0;
     return 0;
 }
 

@@ -77,12 +77,13 @@ static json_t *check_redundancy(const struct health_facts *facts)
 {
     for (unsigned i = 0; i < facts->map->parts_count; i++)
         if (!survives_a_machine(facts, &facts->map->placement.parts[i]))
-            return json_string("one failed machine would stop the cluster: run nodes on three");
+            return json_string(
+                "one failed machine would stop the cluster: run nodes on three machines");
     for (size_t i = 1; i < json_array_size(facts->front_ends); i++)
         if (!slice_equal(host_of(json_array_get(facts->front_ends, i)),
                          host_of(json_array_get(facts->front_ends, 0))))
             return NULL;
-    return json_string("one failed machine would stop the chat: run front-ends on two");
+    return json_string("one failed machine would stop the chat: run front-ends on two machines");
 }
 
 static json_t *check_alerts(const struct health_facts *facts)
@@ -111,7 +112,7 @@ static json_t *check_site(const struct health_facts *facts)
     if (failed == NULL)
         return json_string(
             "no front-end has tried the public name, which is its first origin if that uses https");
-    return json_sprintf("it is unknown whether users can reach %s, because no front-end can: %s",
+    return json_sprintf("no front-end can reach %s, so it is unknown whether users can: %s",
                         json_member_text(failed, "origin"), json_member_text(failed, "error"));
 }
 

@@ -87,6 +87,9 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
                         "that with `parley retention` first",
                         chat);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", chat, err_text(err));
+    if (action == GROUP_DELETE && !state.deleted &&
+        client_level(cli->link->client) >= LEVEL_UNDELETE)
+        output_note("parley: for 7 days, `parley chat restore %s` brings it back\n", chat);
     return output_result(json_pack("{s:s, s:o, s:O*}", "c", chat, "seq", json_of_uint(state.last),
                                    "deleting", amount),
                          "%s %s\n", ACTIONS[action].done, chat);

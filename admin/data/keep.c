@@ -105,6 +105,18 @@ static int refuse_now(const struct cli *cli, struct slice stream, struct retenti
 }
 
 /* `wanted` is NULL if the command line names no policy. */
+/* The store applies a policy shortly after it is set. Wait for that, so that the result shows the
+ * records that have come back. An earlier policy may hide the same ones, so the wait is short. */
+static void await_undo(struct cli_link *link, struct slice stream, seq_t first)
+{
+    enum { POLL_MS = 50, POLLS_MAX = 40 };
+    struct stream_head head;
+    for (unsigned i = 0; i < POLLS_MAX && first > 1 && db_head(link->task, stream, &head) == 0 &&
+                         head.first >= first;
+         i++)
+        cli_sleep(link, POLL_MS);
+}
+
 static int change(struct cli *cli, const char *name, const struct retention *wanted,
                   json_t **amount)
 {
@@ -113,9 +125,11 @@ static int change(struct cli *cli, const char *name, const struct retention *wan
     struct task *task = cli->link->task;
     struct retention policy;
     struct retention_undo undo;
+    struct stream_head before;
     struct audit *audit;
     /* Read first: a write would create a missing stream. */
     int err = retention_read(task, stream, &policy, &undo);
+    if (err == 0) err = db_head(task, stream, &before);
     if (err != 0) return fail(cli, err);
     if (options.undo && undo.until_ms == 0)
         return cli_fail(EXIT_FAILED,
@@ -132,6 +146,7 @@ static int change(struct cli *cli, const char *name, const struct retention *wan
     if (rv != 0) return rv;
     err = retention_set(task, stream, policy, options.now);
     record_end(cli->link, audit, err);
+    if (err == 0 && options.undo) await_undo(cli->link, stream, before.first);
     return fail(cli, err);
 }
 

@@ -13,8 +13,7 @@
 
 enum {
     VERIFY_AT_MS = (3 * 60 + 30) * 60 * 1000, /* A daily verification starts at 03:30 UTC. */
-    /* The first retry comes after this fraction of a job's interval. A damaged backup is thus
-     * verified again after the next hourly backup has repaired it. */
+    /* The first retry comes after this fraction of a job's interval. */
     RETRY_DIVISOR = 24,
     DOUBLINGS_MAX = 12,
     /* While nothing can be stored without a backup, the first retry comes after this many segments.
@@ -77,9 +76,11 @@ static void start_backup(const struct round *round)
         round->schedule->repository != round->writer->repository)
         job->runs_count = 0;
     round->schedule->repository = round->writer->repository;
-    if ((is_due || round->writer->capture.needs_backup) &&
-        round->schedule->jobs[JOB_FORGET].pid == 0 && may_start(round, JOB_BACKUP, every_ms))
-        start(round, JOB_BACKUP, &(struct spawn_request){.words = {"backup"}});
+    if (!(is_due || round->writer->capture.needs_backup || round->schedule->must_repair) ||
+        round->schedule->jobs[JOB_FORGET].pid != 0 || !may_start(round, JOB_BACKUP, every_ms))
+        return;
+    round->schedule->must_repair = false;
+    start(round, JOB_BACKUP, &(struct spawn_request){.words = {"backup"}});
 }
 
 /* While segments are being stored, nothing can have been revoked without a new one, and naming
@@ -237,8 +238,9 @@ void schedule_poll(struct schedule *schedule, const struct cli *cli,
     /* The job may have found that another cluster has taken over the repository. */
     if (collect(&jobs[JOB_BACKUP]) == FAILED || revocations == FAILED) continuous_recheck(writer);
     if (collect(&jobs[JOB_FORGET]) == SUCCEEDED) schedule->must_forget = false;
-    if (collect_scheduled(&round, JOB_VERIFY, SCHEDULED_VERIFY) == SUCCEEDED)
-        end_verification(&round);
+    enum job_outcome verification = collect_scheduled(&round, JOB_VERIFY, SCHEDULED_VERIFY);
+    if (verification == SUCCEEDED) end_verification(&round);
+    schedule->must_repair |= verification == FAILED;
     if (collect(&jobs[JOB_DRILL]) != NO_NEWS) end_drill(&round);
     /* `forget` would skip the folder that a backup is writing to, and delete what a drill reads. */
     if (schedule->must_forget && jobs[JOB_BACKUP].pid == 0 && jobs[JOB_DRILL].pid == 0 &&

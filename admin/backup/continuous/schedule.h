@@ -37,6 +37,7 @@ struct schedule {
     uint32_t started_id, recorded_id;
     uint64_t idle_reported_ms;
     uint64_t repository; /* The one to which the last backup went. */
+    bool must_repair;    /* A verification has failed, and no backup has started since. */
     bool must_forget;    /* A verification has succeeded, and the deletion has not yet. */
 };
 

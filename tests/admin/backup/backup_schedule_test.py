@@ -63,17 +63,28 @@ class Folder(Machine, MonthlyCase):
         cli("status").want("the time", 0, "a restore last worked at")
         self.assertEqual(list(Path().glob("parley-drill-*")), [])
 
-    def test_nothing_is_deleted_until_a_verification_succeeds(self):
+    def test_bringing_a_channel_back_twice_makes_no_copy(self):
+        chat = self.alice.ask("chat.new", key="party", title="Party")["c"]
+        self.alice.send(chat, "hello")
+        cli("backup").ok()
+        cli("chat", "delete", chat, "--yes").want("the way back", 0, f"parley chat restore {chat}")
+        cli("chat", "restore", "Party").ok()
+        cli("chat", "restore", "Party").want("nothing is lost", 1, "has lost", "--until")
+
+    def test_a_mistyped_subcommand_makes_no_backup(self):
+        for word in "verfy", "status":
+            cli("backup", word).want(word, 2, "no subcommand", f"./{word}")
+            self.assertFalse(Path(word).exists())
+
+    def test_damage_is_repaired_at_once_and_nothing_is_deleted_until_then(self):
         for _ in range(2):
             cli("backup").ok()
         overwrite(max(Path("backups").glob("*/00000001-*.rows"), key=lambda path: path.stat().st_size), 100, b"rust")
         self.set_intervals(verify=2)
         writer = self.start_writer()
-        until(lambda: writer.out.count("cannot be restored completely") > 1)
-        watch("status", "--json").says('"backup_damaged"')
-        self.assertEqual(backups(), [1, 2])
-        cli("backup").ok()
-        until(lambda: backups() == [3])
+        until(lambda: backups() and backups()[0] >= 3)
+        self.assertRegex(writer.out.split("deleted")[0], "(?s)cannot be restored completely.*backup 3 contains.*is intact")
+        self.parley("restore", "--dry-run").ok()
 
     def test_an_earlier_restore_point_keeps_later_deletions(self):
         self.set_intervals(revocations=1)

@@ -39,7 +39,7 @@ class Gaps(OneNodeCase):
         site = "--origin", f"https://{at(1001)}", "--tls-cert", certificate
         trusting = {**os.environ, "SSL_CERT_FILE": str(certificate)}
         self.restart_front(*site, listen=at(1002), env=trusting)
-        until(lambda: "it is unknown whether users can reach" in gaps()["site"])
+        until(lambda: "so it is unknown whether users can" in gaps()["site"])
         self.assertNotIn("site_down", self.conditions(), "the network may only lack a route back")
         self.restart_front(*site, env=trusting)
         until(lambda: "site" not in gaps())
