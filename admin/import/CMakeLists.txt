@@ -25,6 +25,7 @@ target_sources(parley PRIVATE
   owners.c
   slack_messages.c
   plan.c
+  provided.c
   recognize.c
   replace.c
   report.c

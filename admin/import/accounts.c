@@ -2,8 +2,9 @@
  *
  * Each user gets an id that is derived from the archive. If an earlier import created an account
  * with that id, or linked the id to an account, the user keeps that account. Otherwise the import
- * looks up the user's email address as a login. The remaining users get new accounts without a
- * password, with their address as the login. Bots get only a name.
+ * looks up the user's email address as a login, or as a verified address (provided.c). The
+ * remaining users get new accounts without a password, with their address as the login. Bots get
+ * only a name.
  *
  * Anyone with access to an account's mailbox can set the account's password. So the import adds an
  * address to an existing account only if nobody can log in to it yet. The --emails file can also
@@ -95,7 +96,7 @@ static void remark(struct import *import, sqlite3_stmt *person, int place, const
 
 /* Set *id to the account whose login is this email address. Returns ERR_NOT_FOUND if there is no
  * such account, or ERR_PERM if it has not confirmed the address. */
-static int find_owner(struct task *task, struct slice email, struct slice *id)
+static int find_login(struct task *task, struct slice email, struct slice *id)
 {
     char name[LOGIN_STREAM_BYTES], confirm[LOGIN_STREAM_BYTES];
     struct slice login, user;
@@ -111,6 +112,16 @@ static int find_owner(struct task *task, struct slice email, struct slice *id)
     *id = task_copy(task, user);
     err = db_get(task, stream, login_confirm(login, email, confirm).key, &item);
     return err == 0 && item.version != 0 ? ERR_PERM : err;
+}
+
+/* Like find_login, but also finds an account whose address comes from single sign-on or LDAP.
+ * Returns ERR_EXISTS if there are several of those. */
+static int find_owner(struct import *import, struct slice email, struct slice *id)
+{
+    int err = find_login(import->task, email, id);
+    if (err != ERR_NOT_FOUND && err != ERR_PERM) return err;
+    int provided = provided_find(import, email, id);
+    return provided == ERR_NOT_FOUND ? err : provided;
 }
 
 /* Look for the account that an earlier run created with this id, or linked to it. */
@@ -172,7 +183,7 @@ static bool reserve(struct stage *stage, struct slice email, bool *known)
 static int assign_email_new(struct import *import, struct slice email, struct match *match)
 {
     struct slice owner;
-    int found = find_owner(import->task, email, &owner);
+    int found = find_owner(import, email, &owner);
     bool known = found == 0 || found == ERR_PERM;
     if (!known && found != ERR_NOT_FOUND) return found;
     /* If several users had the address of an existing account, version 0.2 matched them all to that
@@ -194,7 +205,7 @@ static int assign_email_existing(struct import *import, struct slice email, stru
 {
     struct slice owner;
     bool open = false, known = false;
-    int found = find_owner(import->task, email, &owner);
+    int found = find_owner(import, email, &owner);
     if (found != 0 && found != ERR_PERM && found != ERR_NOT_FOUND) return found;
     if (found != ERR_NOT_FOUND && slice_equal(owner, match->id)) {
         (void)reserve(&import->stage, email, &known);
@@ -286,9 +297,8 @@ static int take_accounts(struct import *import)
     for (; err == 0 && stage_row(&import->stage, person); task_free_since(import->task, mark)) {
         struct match match;
         err = find_imported(import, person, &match);
-        if (err == 0 && !match.exists)
-            err = find_owner(import->task, sql_text(person, MAIL), &match.id);
-        if (err == ERR_PERM || err == ERR_NOT_FOUND) err = 0;
+        if (err == 0 && !match.exists) err = find_owner(import, sql_text(person, MAIL), &match.id);
+        if (err == ERR_PERM || err == ERR_NOT_FOUND || err == ERR_EXISTS) err = 0;
         if (err == 0) usernames_take(import, match.id);
         output_progress("looking for accounts from earlier imports");
     }
@@ -353,7 +363,8 @@ int accounts_match(struct import *import, bool unconfirmed)
     struct refusals doubtful = {.names = task_buf(import->task)},
                     changed = {.names = task_buf(import->task)};
     const struct task_block *mark = task_mark(import->task);
-    int err = import->repeated ? take_accounts(import) : 0;
+    int err = provided_load(import);
+    if (err == 0 && import->repeated) err = take_accounts(import);
     /* Process active members first, because if two users have the same address, the first one gets
      * it. */
     sqlite3_stmt *person =

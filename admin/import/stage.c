@@ -41,6 +41,9 @@ static const char TABLES[] =
     "    id TEXT, known INT DEFAULT 0, username TEXT, file INT, line INT, supplied TEXT,"
     "    supplied_file INT, supplied_line INT, login TEXT, link TEXT, listed INT)"
     "    WITHOUT ROWID;"
+    /* The addresses that accounts have from single sign-on or LDAP (provided.c). */
+    "CREATE TABLE provided(login TEXT, off INT, id TEXT, PRIMARY KEY(login, off, id)) WITHOUT "
+    "ROWID;"
     /* The accounts that earlier imports may have given to the archive's users (usernames.c). */
     "CREATE TABLE earlier(id TEXT, derived TEXT, login TEXT, PRIMARY KEY(id, derived))"
     "    WITHOUT ROWID;"

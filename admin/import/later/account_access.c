@@ -69,7 +69,8 @@ static int narrow_account(struct import *import, sqlite3_stmt *person)
     int err = db_get(task, slice_str(IMPORT_STREAM), key, &before);
     struct reader r = reader_of(before.value);
     if (err != 0 || (int64_t)read_u64(&r) > import->stage.archive_ms) return err;
-    unsigned status = (unsigned)sqlite3_column_int(person, STATUS), added = status & ~read_u8(&r);
+    unsigned status = (unsigned)sqlite3_column_int(person, STATUS),
+             added = status & ~(unsigned)read_u8(&r);
     for (size_t i = 0; i < ARRAY_COUNT(RESTRICTIONS) && err == 0; i++)
         if (added & RESTRICTIONS[i].status)
             err = restrict_account(import, person, &RESTRICTIONS[i]);

@@ -160,6 +160,17 @@ class OpenLdap(LdapCase):
         self.sync()
         self.assertNotIn("ldap_sync_failed", cli("status", "--json").out)
 
+    def test_an_import_finds_the_accounts_that_ldap_and_single_sign_on_made(self) -> None:
+        self.begin("anna", **start_provider(self.cluster))
+        browsers = {"anna@example.test": log_in("anna"), "bob@example.org": single_sign_on("bob")}
+        archive = zipped("slack.zip", {
+            "users.json": [{"id": address, "profile": {"email": address.title()}} for address in browsers],
+            "groups.json": [{"id": "G1", "name": "board", "members": list(browsers)}]})
+        self.assertEqual(cli("import", archive, "--json", build=TESTED).ok().json["accounts"], 0)
+        chat = cli("chat", "list", "board", "--json").ok().json[0]["c"]
+        for browser in browsers.values():
+            self.assertEqual(browser.do("chat.get", c=chat)["count"], 2)
+
     def test_single_sign_on_does_not_override_the_directory(self):
         sso = start_provider(self.cluster)
         directory = self.begin("boss", "ben", **sso, oidc_admins="admins", oidc_guests="visitors")
