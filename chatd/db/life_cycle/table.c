@@ -276,6 +276,8 @@ const struct stream_kind STREAM_KINDS[] = {
     {OIDC_ISSUERS_STREAM, .rows = ROWS(
         {KEYS(ANY_KEY), ORGANIZATION(PERMANENT, DO(ACCESS_RESTRICTION))})},
     {IMPORT_STREAM, .rows = ROWS(
+        {KEYS(IMPORT_STATUS), OWNER_NAMED_USER, PERMANENT,
+         INTERNAL, ONLY_IDS, NOT_EVIDENCE, AS_BACKED_UP},
         {KEYS(ANY_KEY), OWNER_NAMED_USER, PERMANENT,
          INTERNAL, NO("a later import must not bring the user back"), NOT_EVIDENCE, AS_BACKED_UP})},
 
