@@ -34,6 +34,8 @@ static void write_user(struct rpc *rpc, const struct person_view *user)
     out_key_string(out, "rank", slice_str(role));
     if (user->guest_until_ms > 0) out_key_uint(out, "guest_until", (uint64_t)user->guest_until_ms);
     out_key_bool(out, "active", !user->off);
+    if (person_is_unconfirmed(user, env_wall_ms(rpc->task->env)))
+        out_key_bool(out, "unconfirmed", true);
     out_key_bool(out, "ldap", user->ldap);
     if (user->joined_ms > 0) out_key_uint(out, "joined", (uint64_t)user->joined_ms);
     if (user->seen_ms > 0) out_key_uint(out, "seen", (uint64_t)user->seen_ms);

@@ -4,8 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/accounts/login.h"
 #include "chatd/db/access_rows.h"
+#include "chatd/db/lease.h"
+#include "chatd/db/lease.h"
 #include "log/base/bytes.h"
 
 enum {
@@ -20,11 +21,16 @@ enum {
 static const struct {
     const char *prefix;
     uint32_t count;
-} PARTS[] = {{USER_NAME, 1},        {LOGIN_STREAMS, LOGIN_ROWS_MAX},
-             {USER_RANK, 1},        {USER_GUEST, 1},
-             {USER_LEASE_GUEST, 1}, {USER_OFF, 1},
-             {USER_ACCOUNT, 1},     {USER_SILENCE, 1},
-             {USER_SEEN, 1},        {USER_DEVICE, ACCESS_DEVICES_MAX}};
+} PARTS[] = {{USER_NAME, 1},
+             {LOGIN_STREAMS, LOGIN_ROWS_MAX},
+             {USER_RANK, 1},
+             {USER_GUEST, 1},
+             {USER_LEASE, LEASE_SOURCES},
+             {USER_OFF, 1},
+             {USER_ACCOUNT, 1},
+             {USER_SILENCE, 1},
+             {USER_SEEN, 1},
+             {USER_DEVICE, ACCESS_DEVICES_MAX}};
 
 static void apply_attribute(struct person_view *person, const struct item_view *item)
 {
@@ -39,6 +45,8 @@ static void apply_attribute(struct person_view *person, const struct item_view *
     if (slice_is(item->key, USER_RANK)) person->admin = slice_is(item->value, RANK_ADMIN);
     if (slice_is(item->key, USER_GUEST)) person->guest = true;
     if (slice_is(item->key, USER_LEASE_GUEST)) person->guest_until_ms = time_ms;
+    if (slice_is(item->key, USER_LEASE_OIDC) && read_u8(&reader) == 0)
+        person->confirmed_until_ms = time_ms;
     if (slice_is(item->key, USER_OFF)) person->off = true;
     if (slice_is(item->key, USER_ACCOUNT)) person->joined_ms = time_ms;
     if (slice_is(item->key, USER_SILENCE)) person->silent_ms = time_ms;

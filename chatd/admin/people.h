@@ -22,7 +22,14 @@ struct person_view {
     int64_t seen_ms;        /* When they were last online; 0 if never. */
     int64_t silent_ms;      /* When the user's silence expires; 0 if they are not silenced. */
     int64_t guest_until_ms; /* When a guest's access ends; 0 if it does not. */
+    /* When the access ends that the identity provider no longer renews; 0 if there is no such end.
+     */
+    int64_t confirmed_until_ms;
 };
+static inline bool person_is_unconfirmed(const struct person_view *person, int64_t now_ms)
+{
+    return !person->ldap && person->confirmed_until_ms != 0 && person->confirmed_until_ms <= now_ms;
+}
 
 /* Read the details of `count` users. The caller sets the `id` of each element of `people`. */
 MUST_CHECK int people_read(struct task *task, struct person_view *people, unsigned count);

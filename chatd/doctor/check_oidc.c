@@ -110,12 +110,13 @@ static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struc
     const char *error = answered ? TEXT(doctor, "status %d", probe.status) : probe.error;
     bool back = starts_with(location, trip->back);
 
-    /* If the request included the `groups` scope, only warn, because chatd retries without it. */
+    /* If the request included an optional scope, only warn, because chatd retries without it. */
     if (back && strstr(location, "error=invalid_scope") != NULL)
         REPORT(doctor, location, "scope", "The provider refuses a scope for this client.",
-               "Allow the scopes openid, profile and email for the client, and groups if you use "
-               "oidc-admins or oidc-guests.",
-               .warning = strstr(probe.url, "groups&") != NULL);
+               "Allow the scopes openid, profile, email and offline_access for the client, and "
+               "groups if you use the provider's groups.",
+               .warning = strstr(probe.url, "groups&") != NULL ||
+                          strstr(probe.url, "offline_access&") != NULL);
     else if (back && (strstr(location, "error=unauthorized_client") != NULL ||
                       strstr(location, "error=unsupported_response_type") != NULL))
         REPORT(doctor, location, "flow", "The client may not use the authorization code flow.",

@@ -19,6 +19,8 @@ static const struct line {
     {"user.logout", "with the password",
      "logged out {on}, and removed their password and passkeys"},
     {"user.logout", "with the passkeys", "logged out {on}, and removed their passkeys"},
+    {"user.logout", "by the provider",
+     "ended the access of {on}, whom the provider no longer confirms"},
     {"user.logout", NULL, "logged out {on} everywhere"},
     {"user.link", NULL, "linked {on} to a single sign-on account"},
     {"user.unlink", NULL, "unlinked {on} from single sign-on"},

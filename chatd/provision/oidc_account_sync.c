@@ -25,7 +25,7 @@ static int read_account(struct task *task, const struct front_oidc *settings, st
 {
     static const char *const KEYS[] = {USER_LEASE_OIDC, USER_REFRESH_TOKEN, USER_ACCOUNT,
                                        USER_MANAGED,    USER_OFF,           USER_RANK,
-                                       USER_GUEST};
+                                       USER_GUEST,      USER_LEASE_GUEST};
     struct store_query query = account_query(task, user, KEYS, ARRAY_COUNT(KEYS));
     int err = db_query(task, &query);
     struct slice rows = buf_bytes(&query.rows);
@@ -96,10 +96,9 @@ static int end_access(struct task *task, const struct front_oidc *settings,
 {
     struct db_txn *txn = txn_if_unchanged(task, account);
     lease_put(txn, LEASE_OIDC, 1);
-    int err = commit_audited(
-        txn, NULL,
-        (struct audit_event){.what = slice_str("user.logout"),
-                             .how = slice_str("the provider no longer confirms this user")});
+    int err = commit_audited(txn, NULL,
+                             (struct audit_event){.what = slice_str("user.logout"),
+                                                  .how = slice_str("by the provider")});
     if (err == 0) err = identity_log_out(task, (struct identity_logout){.user = account->user});
     struct linked_account ended;
     if (err == 0) err = read_account(task, settings, account->user, &ended);
@@ -126,8 +125,10 @@ static int update_role(struct task *task, const struct front_oidc *settings,
 {
     struct oidc_role role = oidc_role_of(settings, person, false);
     bool was_admin = has(account, USER_RANK), was_guest = has(account, USER_GUEST);
-    /* Some providers leave the groups out when they refresh a token. */
-    bool guest = (role.sets_guest ? role.guest : was_guest) || (was_guest && !person->has_groups);
+    /* Some providers leave the groups out when they refresh a token. A promotion would also remove
+     * the end date of an invited guest. */
+    bool stays_guest = was_guest && (!person->has_groups || has(account, USER_LEASE_GUEST));
+    bool guest = (role.sets_guest ? role.guest : was_guest) || stays_guest;
     bool admin = (role.sets_admin ? role.admin : was_admin) && !guest;
     if (admin == was_admin && guest == was_guest) return 0;
     const char *name = admin ? RANK_ADMIN : guest ? RANK_GUEST : RANK_MEMBER;

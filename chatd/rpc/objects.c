@@ -371,6 +371,7 @@ static const struct op_object OBJECTS[] = {
             ALWAYS("rank", "string", "their role: `admin`, `member` or `guest`"),
             MAYBE("guest_until", "time", "when a guest's access ends, or has ended"),
             ALWAYS("active", "bool", "`false` if they are deactivated"),
+            MAYBE("unconfirmed", "bool", "the identity provider no longer confirms their access"),
             ALWAYS("ldap", "bool", "whether the account is linked to the company directory"),
             MAYBE("joined", "time", "when their Parley account was created, if they have one"),
             MAYBE("seen", "time", "when they were last online, accurate to a day"),

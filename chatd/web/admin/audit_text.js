@@ -81,9 +81,11 @@ const WORDS = new Map([
         ({ on, how }) =>
             how === ''
                 ? t('Logged out {on} everywhere', { on })
-                : how === 'with the passkeys'
-                  ? t('Logged out {on}, and removed their passkeys', { on })
-                  : t('Logged out {on}, and removed their password and passkeys', { on }),
+                : how === 'by the provider'
+                  ? t('Ended the access of {on}, whom the provider no longer confirms', { on })
+                  : how === 'with the passkeys'
+                    ? t('Logged out {on}, and removed their passkeys', { on })
+                    : t('Logged out {on}, and removed their password and passkeys', { on }),
     ],
     ['user.link', ({ on }) => t('Linked {on} to single sign-on', { on })],
     ['user.unlink', ({ on }) => t('Unlinked {on} from single sign-on', { on })],

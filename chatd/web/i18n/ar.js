@@ -27,6 +27,7 @@ export default {
         'يستدعي الأمر خادمك عندما يكتبه أحد.',
     'Accept': 'قبول',
     'Accept new identity': 'قبول الهوية الجديدة',
+    'Access ended': 'انتهى الوصول',
     'Access ends {time}': 'ينتهي الوصول: {time}',
     'Account created': 'تاريخ إنشاء الحساب',
     'Actions': 'الإجراءات',
@@ -801,6 +802,8 @@ export default {
     'Logged in with an invitation': 'سجّل الدخول بدعوة',
     'Logged in with single sign-on': 'سجّل الدخول بتسجيل الدخول الموحّد',
     'Logged in: {time}': 'تسجيل الدخول: {time}',
+    'Ended the access of {on}, whom the provider no longer confirms':
+        'أنهى وصول {on} لأن المزوّد لم يعد يؤكده',
     'Logged out {on} everywhere': 'سجّل خروج {on} من كل الأجهزة',
     'Logged out {on}, and removed their passkeys': 'سجّل خروج {on} وأزال مفاتيح المرور',
     'Also remove the passkeys': 'إزالة مفاتيح المرور أيضًا',
@@ -1897,11 +1900,15 @@ export default {
     'Removed the user group {how} from {on}': 'أزال مجموعة المستخدمين {how} من {on}',
     '{names} joined through {group}': 'انضمام عبر {group}: {names}',
     '{names} left with {group}': 'انتهت العضوية عبر {group}: {names}',
-    'Remove {name}, and everyone who is here only through it?': 'هل تريد إزالة {name} وكل من انضم إلى هنا عبرها فقط؟',
+    'Remove {name}, and everyone who is here only through it?':
+        'هل تريد إزالة {name} وكل من انضم إلى هنا عبرها فقط؟',
     'User group': 'مجموعة المستخدمين',
-    'User groups cannot add people to an encrypted channel.': 'لا يمكن لمجموعات المستخدمين إضافة أشخاص إلى قناة مشفرة.',
-    'People join and leave this channel with its user groups. Administrators of the organization can add one.': 'ينضم الأشخاص إلى هذه القناة ويغادرونها تبعًا لمجموعات المستخدمين فيها. يمكن لمسؤولي المؤسسة إضافة مجموعة.',
-    'This user group is in a private channel to which you cannot add people.': 'مجموعة المستخدمين هذه في قناة خاصة لا يمكنك إضافة أشخاص إليها.',
+    'User groups cannot add people to an encrypted channel.':
+        'لا يمكن لمجموعات المستخدمين إضافة أشخاص إلى قناة مشفرة.',
+    'People join and leave this channel with its user groups. Administrators of the organization can add one.':
+        'ينضم الأشخاص إلى هذه القناة ويغادرونها تبعًا لمجموعات المستخدمين فيها. يمكن لمسؤولي المؤسسة إضافة مجموعة.',
+    'This user group is in a private channel to which you cannot add people.':
+        'مجموعة المستخدمين هذه في قناة خاصة لا يمكنك إضافة أشخاص إليها.',
     'Taken from single sign-on': 'من تسجيل الدخول الموحّد',
     'Group at the identity provider': 'المجموعة لدى موفّر الهوية',
     'Saved the user group {how}': 'حفظ مجموعة المستخدمين {how}',

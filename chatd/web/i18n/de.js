@@ -30,6 +30,7 @@ export default {
         'Ein Slash-Befehl ruft deinen Server auf, wenn ihn jemand eingibt.',
     'Accept': 'Akzeptieren',
     'Accept new identity': 'Neue Identität akzeptieren',
+    'Access ended': 'Zugriff beendet',
     'Access ends {time}': 'Zugriff endet: {time}',
     'Account created': 'Konto erstellt',
     'Actions': 'Aktionen',
@@ -834,6 +835,8 @@ export default {
     'Logged in with an invitation': 'Mit einer Einladung angemeldet',
     'Logged in with single sign-on': 'Mit SSO angemeldet',
     'Logged in: {time}': 'Angemeldet: {time}',
+    'Ended the access of {on}, whom the provider no longer confirms':
+        'Hat den Zugriff von {on} beendet, da der Anbieter ihn nicht mehr bestätigt',
     'Logged out {on} everywhere': 'Hat {on} überall abgemeldet',
     'Logged out {on}, and removed their passkeys': 'Hat {on} abgemeldet und die Passkeys entfernt',
     'Also remove the passkeys': 'Auch die Passkeys entfernen',
@@ -1831,11 +1834,15 @@ export default {
     'Removed the user group {how} from {on}': 'Hat die Benutzergruppe {how} aus {on} entfernt',
     '{names} joined through {group}': 'Über {group} beigetreten: {names}',
     '{names} left with {group}': 'Nicht mehr über {group} dabei: {names}',
-    'Remove {name}, and everyone who is here only through it?': '{name} entfernen, und alle, die nur darüber hier sind?',
+    'Remove {name}, and everyone who is here only through it?':
+        '{name} entfernen, und alle, die nur darüber hier sind?',
     'User group': 'Benutzergruppe',
-    'User groups cannot add people to an encrypted channel.': 'Benutzergruppen können niemanden zu einem verschlüsselten Kanal hinzufügen.',
-    'People join and leave this channel with its user groups. Administrators of the organization can add one.': 'Personen betreten und verlassen diesen Kanal mit seinen Benutzergruppen. Administratoren der Organisation können eine hinzufügen.',
-    'This user group is in a private channel to which you cannot add people.': 'Diese Benutzergruppe ist in einem privaten Kanal, zu dem du niemanden hinzufügen kannst.',
+    'User groups cannot add people to an encrypted channel.':
+        'Benutzergruppen können niemanden zu einem verschlüsselten Kanal hinzufügen.',
+    'People join and leave this channel with its user groups. Administrators of the organization can add one.':
+        'Personen betreten und verlassen diesen Kanal mit seinen Benutzergruppen. Administratoren der Organisation können eine hinzufügen.',
+    'This user group is in a private channel to which you cannot add people.':
+        'Diese Benutzergruppe ist in einem privaten Kanal, zu dem du niemanden hinzufügen kannst.',
     'Taken from single sign-on': 'Aus Single Sign-on übernommen',
     'Group at the identity provider': 'Gruppe beim Identitätsanbieter',
     'Saved the user group {how}': 'Hat die Benutzergruppe {how} gespeichert',

@@ -28,6 +28,7 @@ export default {
         'Un comando de barra diagonal llama a tu servidor cuando alguien lo escribe.',
     'Accept': 'Aceptar',
     'Accept new identity': 'Aceptar la nueva identidad',
+    'Access ended': 'Acceso finalizado',
     'Access ends {time}': 'El acceso termina: {time}',
     'Account created': 'Cuenta creada',
     'Actions': 'Acciones',
@@ -822,6 +823,8 @@ export default {
     'Logged in with an invitation': 'Inició sesión con una invitación',
     'Logged in with single sign-on': 'Inició sesión con el inicio de sesión único',
     'Logged in: {time}': 'Inicio de sesión: {time}',
+    'Ended the access of {on}, whom the provider no longer confirms':
+        'Finalizó el acceso de {on}, que el proveedor ya no confirma',
     'Logged out {on} everywhere': 'Cerró todas las sesiones de {on}',
     'Logged out {on}, and removed their passkeys':
         'Cerró las sesiones de {on} y quitó sus llaves de acceso',
@@ -1805,11 +1808,15 @@ export default {
     'Removed the user group {how} from {on}': 'Quitó el grupo de usuarios {how} de {on}',
     '{names} joined through {group}': 'Se han unido a través de {group}: {names}',
     '{names} left with {group}': 'Ya no están a través de {group}: {names}',
-    'Remove {name}, and everyone who is here only through it?': '¿Quitar {name} y a quienes solo están aquí por ese grupo?',
+    'Remove {name}, and everyone who is here only through it?':
+        '¿Quitar {name} y a quienes solo están aquí por ese grupo?',
     'User group': 'Grupo de usuarios',
-    'User groups cannot add people to an encrypted channel.': 'Los grupos de usuarios no pueden añadir personas a un canal cifrado.',
-    'People join and leave this channel with its user groups. Administrators of the organization can add one.': 'Las personas entran y salen de este canal con sus grupos de usuarios. Los administradores de la organización pueden añadir uno.',
-    'This user group is in a private channel to which you cannot add people.': 'Este grupo de usuarios está en un canal privado al que no puedes añadir personas.',
+    'User groups cannot add people to an encrypted channel.':
+        'Los grupos de usuarios no pueden añadir personas a un canal cifrado.',
+    'People join and leave this channel with its user groups. Administrators of the organization can add one.':
+        'Las personas entran y salen de este canal con sus grupos de usuarios. Los administradores de la organización pueden añadir uno.',
+    'This user group is in a private channel to which you cannot add people.':
+        'Este grupo de usuarios está en un canal privado al que no puedes añadir personas.',
     'Taken from single sign-on': 'Tomados del inicio de sesión único',
     'Group at the identity provider': 'Grupo en el proveedor de identidad',
     'Saved the user group {how}': 'Guardó el grupo de usuarios {how}',

@@ -29,6 +29,7 @@ export default {
         'Une commande slash appelle votre serveur lorsque quelqu’un la saisit.',
     'Accept': 'Accepter',
     'Accept new identity': 'Accepter la nouvelle identité',
+    'Access ended': 'Accès terminé',
     'Access ends {time}': 'Fin de l’accès\u00a0: {time}',
     'Account created': 'Compte créé',
     'Actions': 'Actions',
@@ -835,6 +836,8 @@ export default {
     'Logged in with an invitation': 'Connexion avec une invitation',
     'Logged in with single sign-on': 'Connexion avec l’authentification unique',
     'Logged in: {time}': 'Connexion\u00a0: {time}',
+    'Ended the access of {on}, whom the provider no longer confirms':
+        'A mis fin à l’accès de {on}, que le fournisseur ne confirme plus',
     'Logged out {on} everywhere': 'A déconnecté {on} partout',
     'Logged out {on}, and removed their passkeys': 'A déconnecté {on} et retiré ses clés d’accès',
     'Also remove the passkeys': 'Retirer aussi les clés d’accès',
@@ -1842,11 +1845,15 @@ export default {
     'Removed the user group {how} from {on}': 'A retiré le groupe d’utilisateurs {how} de {on}',
     '{names} joined through {group}': 'Arrivée via {group}\u00a0: {names}',
     '{names} left with {group}': 'Départ avec {group}\u00a0: {names}',
-    'Remove {name}, and everyone who is here only through it?': 'Retirer {name} et toutes les personnes qui ne sont ici que par ce groupe\u00a0?',
+    'Remove {name}, and everyone who is here only through it?':
+        'Retirer {name} et toutes les personnes qui ne sont ici que par ce groupe\u00a0?',
     'User group': 'Groupe d’utilisateurs',
-    'User groups cannot add people to an encrypted channel.': 'Les groupes d’utilisateurs ne peuvent ajouter personne à un canal chiffré.',
-    'People join and leave this channel with its user groups. Administrators of the organization can add one.': 'Les personnes rejoignent et quittent ce canal avec ses groupes d’utilisateurs. Les administrateurs de l’organisation peuvent en ajouter un.',
-    'This user group is in a private channel to which you cannot add people.': 'Ce groupe d’utilisateurs est dans un canal privé auquel vous ne pouvez ajouter personne.',
+    'User groups cannot add people to an encrypted channel.':
+        'Les groupes d’utilisateurs ne peuvent ajouter personne à un canal chiffré.',
+    'People join and leave this channel with its user groups. Administrators of the organization can add one.':
+        'Les personnes rejoignent et quittent ce canal avec ses groupes d’utilisateurs. Les administrateurs de l’organisation peuvent en ajouter un.',
+    'This user group is in a private channel to which you cannot add people.':
+        'Ce groupe d’utilisateurs est dans un canal privé auquel vous ne pouvez ajouter personne.',
     'Taken from single sign-on': 'Issus de l’authentification unique',
     'Group at the identity provider': 'Groupe chez le fournisseur d’identité',
     'Saved the user group {how}': 'A enregistré le groupe d’utilisateurs {how}',

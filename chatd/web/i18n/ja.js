@@ -28,6 +28,7 @@ export default {
         'スラッシュコマンドが入力されると、指定のサーバーが呼び出されます。',
     'Accept': '承認',
     'Accept new identity': '新しいIDを承認',
+    'Access ended': 'アクセス終了',
     'Access ends {time}': 'アクセス終了：{time}',
     'Account created': 'アカウント作成日',
     'Actions': '操作',
@@ -815,6 +816,8 @@ export default {
     'Logged in with an invitation': '招待でログインしました',
     'Logged in with single sign-on': 'シングルサインオンでログインしました',
     'Logged in: {time}': 'ログイン：{time}',
+    'Ended the access of {on}, whom the provider no longer confirms':
+        'プロバイダーが確認しなくなったため、{on}のアクセスを終了しました',
     'Logged out {on} everywhere': '{on}をすべてのデバイスでログアウトさせました',
     'Logged out {on}, and removed their passkeys': '{on}をログアウトさせ、パスキーを削除しました',
     'Also remove the passkeys': 'パスキーも削除',
@@ -1782,11 +1785,15 @@ export default {
     'Removed the user group {how} from {on}': 'ユーザーグループ{how}を{on}から削除しました',
     '{names} joined through {group}': '{names}が{group}経由で参加しました',
     '{names} left with {group}': '{names}の{group}経由の参加が終了しました',
-    'Remove {name}, and everyone who is here only through it?': '{name}と、このグループ経由でのみ参加している全員を削除しますか？',
+    'Remove {name}, and everyone who is here only through it?':
+        '{name}と、このグループ経由でのみ参加している全員を削除しますか？',
     'User group': 'ユーザーグループ',
-    'User groups cannot add people to an encrypted channel.': 'ユーザーグループから暗号化されたチャンネルにメンバーを追加することはできません。',
-    'People join and leave this channel with its user groups. Administrators of the organization can add one.': 'ユーザーグループへの出入りに合わせて、このチャンネルに参加・退出します。グループは組織の管理者が追加できます。',
-    'This user group is in a private channel to which you cannot add people.': 'このユーザーグループは、あなたがメンバーを追加できないプライベートチャンネルに参加しています。',
+    'User groups cannot add people to an encrypted channel.':
+        'ユーザーグループから暗号化されたチャンネルにメンバーを追加することはできません。',
+    'People join and leave this channel with its user groups. Administrators of the organization can add one.':
+        'ユーザーグループへの出入りに合わせて、このチャンネルに参加・退出します。グループは組織の管理者が追加できます。',
+    'This user group is in a private channel to which you cannot add people.':
+        'このユーザーグループは、あなたがメンバーを追加できないプライベートチャンネルに参加しています。',
     'Taken from single sign-on': 'シングルサインオンから取得',
     'Group at the identity provider': 'IDプロバイダーのグループ',
     'Saved the user group {how}': 'ユーザーグループ{how}を保存しました',

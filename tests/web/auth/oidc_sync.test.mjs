@@ -92,6 +92,8 @@ test('a user who is disabled at the provider is out by every path', async () => 
         /no longer confirms/.test(await cluster.parley('audit', '--action', 'user.logout')),
     );
 
+    assert.match(await cluster.parley('user', 'show', phone.id), /access ended/);
+
     await afterSyncs('zoe');
     provider.disabled.clear();
     assert.equal((await bySingleSignOn('boss')).id, phone.id);
