@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/accounts/login.h"
 #include "chatd/db/access_rows.h"
-#include "chatd/db/lease.h"
 #include "chatd/db/lease.h"
 #include "log/base/bytes.h"
 
