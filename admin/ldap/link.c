@@ -4,6 +4,7 @@
 #include "admin/cli/audit.h"
 #include "admin/ldap/settings.h"
 #include "admin/users/people.h"
+#include "chatd/mail/mail.h"
 
 struct link_flags {
     const char *config;
@@ -69,18 +70,33 @@ static int compare_users(const void *one, const void *other)
     return strcmp(one, other);
 }
 
+/* Add a match for each local account that has one of the person's addresses. */
+static int match_person(struct task *task, const struct ldap_person *person, struct buf *matches)
+{
+    struct address_holders holders;
+    unsigned verified_count = 0;
+    int err = managed_find_local(task, person->aliases, &holders);
+    for (unsigned i = 0; i < holders.count; i++)
+        verified_count += holders.at[i].verified;
+    for (unsigned i = 0; err == 0 && i < holders.count; i++) {
+        struct match match = {.person = person};
+        if (!mail_address_valid(holders.at[i].name)) continue;
+        (void)KEY_IN(match.account.user, "", holders.at[i].user);
+        err = managed_read(task, &match.account, 1);
+        if (verified_count > 1) match.skip_reason = "several accounts have this entry's addresses";
+        if (!holders.at[i].verified) match.skip_reason = "the account's address is not confirmed";
+        if (match.account.id.len == 0) buf_put(matches, &match, sizeof(match));
+    }
+    return err;
+}
+
 static int match_by_email(struct task *task, const struct ldap_request *found, struct buf *matches)
 {
     const struct task_block *mark = task_mark(task);
     for (size_t i = 0; i < found->people_count; i++, task_free_since(task, mark)) {
-        struct match match = {.person = &found->people[i]};
-        bool confirmed;
         output_progress("matching: %zu of %zu", i, found->people_count);
-        int err = managed_find_local(task, match.person->email, &match.account, &confirmed);
-        if (err == ERR_NOT_FOUND) continue;
+        int err = match_person(task, &found->people[i], matches);
         if (err != 0) return cli_fail(EXIT_FAILED, "cannot read the accounts: %s", err_text(err));
-        if (!confirmed) match.skip_reason = "the account's address is not confirmed";
-        buf_put(matches, &match, sizeof(match));
     }
     struct match *all = (struct match *)matches->data;
     size_t count = matches->len / sizeof(*all);

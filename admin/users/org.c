@@ -1,5 +1,5 @@
-/* admin/users/org.c -- parley org visibility, notifications, notify-default, second-factor and
- * encrypt: settings for the whole organization. */
+/* admin/users/org.c -- parley org visibility, addresses, notifications, notify-default,
+ * second-factor and encrypt: settings for the whole organization. */
 #include "admin/cli/audit.h"
 #include "chatd/admin/settings.h"
 
@@ -47,6 +47,11 @@ static int run_second_factor(struct cli *cli)
     return show_or_set(cli, SETTING_SECOND_FACTOR);
 }
 
+static int run_addresses(struct cli *cli)
+{
+    return show_or_set(cli, SETTING_ADDRESSES);
+}
+
 static int run_encrypt(struct cli *cli)
 {
     int rv = show_or_set(cli, SETTING_ENCRYPTION);
@@ -69,6 +74,19 @@ const struct command COMMAND_ORG_PEOPLE = {
     .example = "parley org visibility shared",
     .shared = CLI_CLUSTER,
     .run = run_people,
+};
+
+const struct command COMMAND_ORG_ADDRESSES = {
+    .name = "org addresses",
+    .arguments = "[members|hidden]",
+    .summary = "Show or set whether members see each other's email addresses",
+    .details =
+        "With `members`, the setting of a new organization, members see verified addresses on "
+        "profile cards, and members and bots can look them up. Guests and the users of your own "
+        "applications never can. An upgraded organization starts with `hidden`.",
+    .example = "parley org addresses members",
+    .shared = CLI_CLUSTER,
+    .run = run_addresses,
 };
 
 const struct command COMMAND_ORG_NOTICES = {

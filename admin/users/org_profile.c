@@ -1,4 +1,4 @@
-/* admin/users/org_profile.c -- parley org profile: the name, the logo and the default channels. */
+/* admin/users/org_profile.c -- parley org profile: the name, logo, domains and default channels. */
 #include "chatd/db/org_profile.h"
 
 #include <errno.h>
@@ -10,13 +10,15 @@
 #include "log/base/bytes.h"
 
 struct profile_options {
-    const char *name, *logo, *channels, *meeting_link;
+    const char *name, *logo, *domains, *channels, *meeting_link;
 };
 
 static const struct command_option OPTIONS[] = {
     {"name", "NAME", "Set the organization's name", OPTION_NONEMPTY(profile_options, name)},
     {"logo", "FILE", "Set the logo to " PHOTO_FORMATS ", or remove it with `none`",
      OPTION_NONEMPTY(profile_options, logo)},
+    {"domains", "DOMAIN,...", "Set the company's email domains, or clear them with `none`",
+     OPTION_NONEMPTY(profile_options, domains)},
     {"channels", "CHAT,...",
      "Set the public channels that new members join, by id or title, or clear them with `none`",
      OPTION_NONEMPTY(profile_options, channels)},
@@ -69,6 +71,9 @@ static int change_profile(struct cli *cli, struct org_change *change)
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
+    if (strcmp(options->domains, "none") != 0 &&
+        !org_domains_parse(task, slice_str(options->domains), &change->domains))
+        return cli_fail(EXIT_USAGE, "--domains: expected " ORG_DOMAINS_FORMAT);
     if (change->has_logo) rv = read_logo(task, options->logo, &change->logo);
     if (rv == 0 && change->has_channels) rv = read_channels(cli->link, options->channels, change);
     const char *details = task_copy(task, org_change_text(task, change)).data;
@@ -96,6 +101,11 @@ static int show_profile(struct task *task)
     }
     json_t *result = json_pack("{s:o, s:o, s:o}", "name", json_of_text(org.name), "logo",
                                json_of_text(org.logo), "channels", channels);
+    if (org.domains.len > 0) {
+        json_object_set_new(result, "domains", json_of_text(org.domains));
+        output_text("\nemail domains:    ");
+        output_escaped(org.domains);
+    }
     if (org.meeting_link.len > 0) {
         json_object_set_new(result, "meeting_link", json_of_text(org.meeting_link));
         output_text("\nmeeting link:     ");
@@ -111,21 +121,24 @@ static int run(struct cli *cli)
                                 .has_logo = options->logo[0] != '\0',
                                 .has_channels = options->channels[0] != '\0',
                                 .has_meeting_link = options->meeting_link[0] != '\0',
+                                .has_domains = options->domains[0] != '\0',
                                 .name = slice_str(options->name)};
     if (strcmp(options->meeting_link, "none") != 0)
         change.meeting_link = slice_str(options->meeting_link);
-    bool changes =
-        change.has_name || change.has_logo || change.has_channels || change.has_meeting_link;
+    bool changes = change.has_name || change.has_logo || change.has_channels ||
+                   change.has_meeting_link || change.has_domains;
     int rv = changes ? change_profile(cli, &change) : cli_connect(cli);
     return rv != 0 ? rv : show_profile(cli->link->task);
 }
 
 const struct command COMMAND_ORG_PROFILE = {
     .name = "org profile",
-    .summary = "Show or set the organization's name, logo and default channels",
+    .summary = "Show or set the organization's name, logo, email domains and default channels",
     .details =
         "A user who joins by an invitation or by single sign-on is added to the default channels, "
-        "unless they are a guest. Existing users are not added.",
+        "unless they are a guest. Existing users are not added. A verified address in one of the "
+        "domains admits a user by single sign-on. At a first login by single sign-on or LDAP, it "
+        "also claims the imported account with that address.",
     .example = "parley org profile --name Acme --logo logo.png --channels general,random",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(profile_options, OPTIONS),

@@ -148,6 +148,7 @@ static int replace_links(struct db_txn *txn, struct slice user, struct slice kee
         removed = true;
     }
     if (err == 0 && removed) err = identity_log_out(task, (struct identity_logout){.user = user});
+    if (err == 0 && removed) err = login_index_email(task, user, slice_str(""));
     if (err != 0 || txn->txn.sets_count == 0) return err;
     if (removed) db_drop(txn, slice_str(LOGIN_EMAIL));
     if (removed) oidc_lease_drop(txn);

@@ -1,5 +1,6 @@
 target_sources(parley_chat PRIVATE
   account.c
+  address.c
   browser_session.c
   challenge.c
   cose.c
@@ -9,7 +10,6 @@ target_sources(parley_chat PRIVATE
   login.c
   login_throttle.c
   op_device.c
-  op_direct.c
   op_invite.c
   op_passkey.c
   op_password.c

@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "chatd/accounts/address.h"
 #include "chatd/accounts/passkey.h"
 #include "chatd/accounts/welcome.h"
 #include "chatd/db/directory.h"
@@ -64,7 +65,8 @@ static struct db_txn *creation_txn(struct task *task, const struct account *acco
 
 static int commit_creation(struct db_txn *txn)
 {
-    int err = intent_commit(txn, (struct intent){.kind = &DIRECTORY_INTENT});
+    int err = address_show_if_new(txn->task);
+    if (err == 0) err = intent_commit(txn, (struct intent){.kind = &DIRECTORY_INTENT});
     return txn->outcome.status != 0 ? ERR_NOT_FOUND : err;
 }
 

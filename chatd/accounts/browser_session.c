@@ -220,7 +220,7 @@ static int check_second_factor(struct rpc *rpc, struct db_txn *txn, struct brows
 {
     const char *how = ", which also removed the second factor";
     int err = 0;
-    if (login->by_passkey || login->via.len > 0) return 0;
+    if (login->by_passkey || login->factor_verified || login->via.len > 0) return 0;
     if (login->reset_factor)
         second_factor_drop(txn);
     else

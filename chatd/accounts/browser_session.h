@@ -20,11 +20,12 @@ struct browser_login {
     struct slice via; /* The hash of the identity provider's session, for single sign-on. */
     bool exclusive;   /* Log out all other browsers. */
     bool by_ldap; /* The LDAP server has just accepted the password, so skip ldap_check_login. */
-    /* A user who has a second factor must provide `otp`. There are three exceptions: single
-     * sign-on, `by_passkey` and `reset_factor`. */
-    struct slice otp;  /* The request's OTP_FIELD, if it has one. */
-    bool by_passkey;   /* The user has presented a passkey. */
-    bool reset_factor; /* Remove the authenticator app instead of asking for its code. */
+    /* A user who has a second factor must provide `otp`. The exceptions are single
+     * sign-on and the next three flags. */
+    struct slice otp;     /* The request's OTP_FIELD, if it has one. */
+    bool by_passkey;      /* The user has presented a passkey. */
+    bool factor_verified; /* The caller has called second_factor_verify, which uses up `otp`. */
+    bool reset_factor;    /* Remove the authenticator app instead of asking for its code. */
     /* When the user proved their identity, or 0 for now. A single sign-on session expires relative
      * to this time, and reauth.h uses it to decide whether the login is recent. */
     int64_t since_ms;

@@ -63,6 +63,14 @@ int ldap_check_person(struct rpc *rpc, enum ldap_question question, struct slice
     return err == 0 && request.people_count != 1 ? ERR_NOT_FOUND : err;
 }
 
+int ldap_check_dangling_guests(struct rpc *rpc, struct slice login, bool *dangling)
+{
+    struct ldap_request request = {.question = ASK_BY_LOGIN, .value = login, .count_missing = true};
+    int err = ask(rpc, &request);
+    *dangling = request.ignored.missing[DOUBT_GUESTS] > 0;
+    return err;
+}
+
 /* Password guesses are counted per LDAP entry, because many spellings of a login match the same
  * entry, and the entry may have no account yet. */
 int ldap_check_password(struct rpc *rpc, const struct ldap_person *person, struct slice browser,

@@ -27,5 +27,7 @@ MUST_CHECK int ldap_check_user(struct rpc *rpc, struct slice user, struct slice 
 /* Check a login that did not use the LDAP password. `txn` is the login's transaction. Returns
  * ERR_NOT_FOUND if the account is managed and its LDAP entry is deleted or disabled. */
 MUST_CHECK int ldap_check_login(struct rpc *rpc, struct db_txn *txn);
+/* Set *dangling if a member of ldap-guests names no entry. `login` must match an entry. */
+MUST_CHECK int ldap_check_dangling_guests(struct rpc *rpc, struct slice login, bool *dangling);
 
 #endif /* CHATD_ACCOUNTS_LDAP_CHECK_H_ */

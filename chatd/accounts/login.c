@@ -149,19 +149,43 @@ bool login_alias_next(struct task *task, struct slice *list, struct slice except
     return false;
 }
 
+static int mark_alias(struct task *task, struct slice stream, struct slice user, bool on)
+{
+    struct item_view mark;
+    struct db_txn *txn = db_txn(task, stream);
+    int err = db_get(task, stream, KEY(LOGIN_ALIAS, user), &mark);
+    db_set_or_drop(txn, db_name(task, LOGIN_ALIAS, user), slice_str(on ? VALUE_SET : ""));
+    return err != 0 || (mark.version != 0) == on ? err : db_commit(txn);
+}
+
+int login_index_email(struct task *task, struct slice user, struct slice address)
+{
+    char before[LOGIN_STREAM_BYTES], after[LOGIN_STREAM_BYTES];
+    struct item_view email, managed;
+    int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_MANAGED), &managed);
+    if (err == 0) err = db_get(task, KEY(USER_STREAM, user), slice_str(LOGIN_EMAIL), &email);
+    if (err != 0 || managed.version != 0) return err;
+    struct slice old = alias_stream(email.value, before), new = alias_stream(address, after);
+    if (email.version != 0 && !slice_equal(old, new)) err = mark_alias(task, old, user, false);
+    return err != 0 || address.len == 0 ? err : mark_alias(task, new, user, true);
+}
+
 /* Deactivated users count only if no active user has the alias, because the directory may have
  * given it to a successor. */
 static int find_alias_holders(struct task *task, struct slice typed, struct login_holders *out)
 {
-    char name[LOGIN_STREAM_BYTES];
+    char name[LOGIN_STREAM_BYTES], own[LOGIN_STREAM_BYTES];
     struct slice stream = alias_stream(typed, name), rows, user;
     struct login_holders active = {0}, deactivated = {0};
     int err = db_list(task, stream, slice_str(LOGIN_ALIAS), LOGIN_HOLDERS_MAX, &rows);
-    for (struct item_view item, profile, off; err == 0 && next_item(&rows, &item);) {
+    for (struct item_view item, profile, email, off; err == 0 && next_item(&rows, &item);) {
         if (!key_strip(item.key, LOGIN_ALIAS, &user) || !id_valid(user)) continue;
         err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_MANAGED_PROFILE), &profile);
         if (err == 0) err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_OFF), &off);
-        if (err != 0 || !aliases_contain(login_aliases_of(profile.value), stream)) continue;
+        if (err == 0) err = db_get(task, KEY(USER_STREAM, user), slice_str(LOGIN_EMAIL), &email);
+        if (err != 0 || !(aliases_contain(login_aliases_of(profile.value), stream) ||
+                          slice_equal(alias_stream(email.value, own), stream)))
+            continue;
         struct login_holders *list = off.version == 0 ? &active : &deactivated;
         list->users[list->count++] = user;
     }

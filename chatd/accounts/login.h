@@ -64,7 +64,7 @@ MUST_CHECK int login_release_now(struct task *task, struct slice stream, struct 
 /* Find the user who holds the login. Returns ERR_NOT_FOUND if the login is unclaimed. */
 MUST_CHECK int login_find(struct task *task, struct slice stream, struct slice *user);
 /* Find the user with the username that someone typed into a search. Returns ERR_NOT_FOUND for an
- * email address, because those are private, and for a login that is only reserved. */
+ * email address, which has its own rules (address.h), and for a login that is only reserved. */
 MUST_CHECK int login_find_username(struct task *task, struct slice typed, struct slice *user);
 
 /* An alias is a name or address with which a user logs in through the company directory. The
@@ -79,6 +79,11 @@ struct slice login_aliases_of(struct slice profile);
  * false if there is none. */
 bool login_alias_next(struct task *task, struct slice *list, struct slice except,
                       struct slice *stream);
+
+/* Make `address`, which the identity provider has verified, the user's alias in place of their
+ * LOGIN_EMAIL. Call this before setting that attribute, or with an empty address before dropping
+ * it. It does nothing for an LDAP account. */
+MUST_CHECK int login_index_email(struct task *task, struct slice user, struct slice address);
 
 struct login_holders {
     struct slice users[1 + LOGIN_HOLDERS_MAX]; /* In the task's memory. */

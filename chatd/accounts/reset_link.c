@@ -23,6 +23,14 @@ static int read_links(struct task *task, struct slice user, struct slice *rows, 
     return err;
 }
 
+static struct slice link_key(struct task *task, const struct reset_link *link, struct slice secret)
+{
+    struct buf *text = task_secret_buf(task);
+    if (link->kind == RESET_LINKING) buf_str(text, "link ");
+    buf_append(text, secret);
+    return account_key(task, USER_RESET, buf_bytes(text));
+}
+
 /* Decode `item` into *link, and return whether the link is still valid. */
 static bool link_valid(struct task *task, const struct item_view *item, uint64_t cut,
                        struct reset_link *link)
@@ -59,7 +67,8 @@ int reset_link_create(struct task *task, struct reset_link *link)
     static const int64_t VALID_MS[] = {[RESET_MAIL] = HOUR_MS,
                                        [RESET_ADMIN] = DAY_MS,
                                        [RESET_OPERATOR] = DAY_MS,
-                                       [RESET_FIRST] = 7 * DAY_MS};
+                                       [RESET_FIRST] = 7 * DAY_MS,
+                                       [RESET_LINKING] = HOUR_MS};
     struct db_txn *txn = account_txn(task, link->user);
     struct slice rows, secret = account_secret(task);
     uint64_t cut;
@@ -67,13 +76,14 @@ int reset_link_create(struct task *task, struct reset_link *link)
     link->until_ms = env_wall_ms(task->env) + VALID_MS[link->kind];
     int err = read_links(task, link->user, &rows, &cut);
     if (err != 0) return err;
-    if (make_room(txn, rows, cut) && link->kind == RESET_MAIL) return ERR_BUSY;
+    if (make_room(txn, rows, cut) && (link->kind == RESET_MAIL || link->kind == RESET_LINKING))
+        return ERR_BUSY;
 
     struct buf *value = task_buf(task);
     buf_u64(value, (uint64_t)link->until_ms);
     buf_slice(value, link->by);
     if (link->factor) buf_u8(value, 1);
-    db_set(txn, account_key(task, USER_RESET, secret), buf_bytes(value));
+    db_set(txn, link_key(task, link, secret), buf_bytes(value));
     if (link->kind == RESET_ADMIN || link->kind == RESET_OPERATOR)
         account_put_notice(txn, USER_RESET_NOTICE, link->by);
     account_if_active(txn);
@@ -94,7 +104,7 @@ int reset_link_redeem(struct task *task, struct slice code, struct reset_link *l
     if (!cookie_read(code, &link->user, &secret)) return ERR_NOT_FOUND;
     int err = read_links(task, link->user, &rows, &cut);
     if (err != 0) return err;
-    struct item_view stored = find_item(rows, account_key(task, USER_RESET, secret));
+    struct item_view stored = find_item(rows, link_key(task, link, secret));
     if (!link_valid(task, &stored, cut, link)) return ERR_NOT_FOUND;
     if (link->by.len > 0) {
         err = rank_is_admin(task, link->by, &by_admin);

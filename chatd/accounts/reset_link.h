@@ -24,6 +24,8 @@ enum reset_kind {
     RESET_ADMIN,    /* Created by user.reset; valid for a day. */
     RESET_OPERATOR, /* Created by `parley user reset`; valid for a day. */
     RESET_FIRST,    /* For a new account; valid for a week, like an invitation. */
+    /* Like RESET_MAIL, but its code only links a company login, and no other code does. */
+    RESET_LINKING,
 };
 
 struct reset_link {
@@ -38,12 +40,13 @@ struct reset_link {
 /* Create and store a link. Returns:
  * - ERR_NOT_FOUND if the account does not exist or is deactivated.
  * - ERR_PERM for a RESET_ADMIN link if the account is an administrator's.
- * - ERR_BUSY for a RESET_MAIL link if the account already has RESETS_MAX links. */
+ * - ERR_BUSY for an emailed link if the account already has RESETS_MAX links. */
 MUST_CHECK int reset_link_create(struct task *task, struct reset_link *link);
 
-/* Validate a reset code, and fill in `user`, `by`, `factor` and `until_ms` of *link. *txn receives
- * a transaction that deletes all of the user's links, and commits only if this link is still valid.
- * Returns ERR_NOT_FOUND if the code is used, expired or unknown. */
+/* Validate a reset code. To redeem a RESET_LINKING code, set link->kind first. Fill in `user`,
+ * `by`, `factor` and `until_ms` of *link. *txn receives a transaction that deletes all of the
+ * user's links, and commits only if this link is still valid. Returns ERR_NOT_FOUND if the code is
+ * used, expired or unknown. */
 MUST_CHECK int reset_link_redeem(struct task *task, struct slice code, struct reset_link *link,
                                  struct db_txn **txn);
 

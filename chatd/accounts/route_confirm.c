@@ -8,6 +8,8 @@
  *
  * While the address is unconfirmed, the user has a LOGIN_CONFIRM attribute (login.h). Once a link
  * has been emailed, the attribute holds the link's expiry time and the hash of its code. */
+#include "chatd/accounts/route_confirm.h"
+
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/email.h"
 #include "chatd/limits/rates.h"
@@ -42,11 +44,11 @@ static int commit(struct db_txn *txn)
 }
 
 static int email_link(struct rpc *rpc, struct db_txn *txn, struct slice key, struct slice user,
-                      struct slice address)
+                      struct slice address, int64_t valid_ms)
 {
     struct slice code = account_secret(rpc->task);
     struct buf *value = task_buf(rpc->task);
-    buf_u64(value, (uint64_t)(env_wall_ms(rpc->task->env) + VALID_MS));
+    buf_u64(value, (uint64_t)(env_wall_ms(rpc->task->env) + valid_ms));
     buf_slice(value, account_key(rpc->task, "", code));
     db_set(txn, key, buf_bytes(value));
     int err = commit(txn);
@@ -60,8 +62,22 @@ static int email_link(struct rpc *rpc, struct db_txn *txn, struct slice key, str
                  "%s/#confirm=%s\n\n"
                  "If this was not you, you can ignore this email.\n",
                  page, page, (const char *)code.data);
-    out_key_string(rpc->reply, "to", address);
     return 0;
+}
+
+void confirm_send_first(struct rpc *rpc, struct slice user)
+{
+    struct db_txn *txn = account_txn(rpc->task, user);
+    struct item_view login, pending;
+    struct slice rows;
+    if (rpc->worker->front->config->mail.server == NULL ||
+        account_read(txn, LOGIN_STREAMS, LOGIN_ROWS_MAX, &rows) != 0 ||
+        !login_unconfirmed(rows, &login, &pending) || pending.value.len > sizeof(uint64_t) ||
+        !email_may_notify(rpc->worker, user, login.value))
+        return;
+    db_if_version(txn, pending.key, pending.version);
+    /* Backdate the link, so that the user can request another one at once. */
+    (void)email_link(rpc, txn, pending.key, user, login.value, VALID_MS - PAUSE_MS);
 }
 
 static int route_confirm(struct rpc *rpc)
@@ -81,7 +97,9 @@ static int route_confirm(struct rpc *rpc)
     db_if_version(txn, pending.key, pending.version);
     if (code.len == 0) {
         err = may_email(rpc, user, until_ms - VALID_MS);
-        return err != 0 ? err : email_link(rpc, txn, pending.key, user, login.value);
+        if (err == 0) err = email_link(rpc, txn, pending.key, user, login.value, VALID_MS);
+        if (err == 0) out_key_string(rpc->reply, "to", login.value);
+        return err;
     }
     if (until_ms <= env_wall_ms(rpc->task->env) ||
         !slice_equal(hash, account_key(rpc->task, "", code)))

@@ -7,8 +7,11 @@
  * After a lost response or a double click, the client repeats the request with the same idempotency
  * key. The repeated request returns the same account, even if the first request is still
  * running. */
+#include "chatd/accounts/route_join.h"
+
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/password.h"
+#include "chatd/accounts/route_confirm.h"
 #include "chatd/accounts/sign_up.h"
 #include "chatd/accounts/text.h"
 #include "chatd/accounts/welcome.h"
@@ -56,15 +59,15 @@ static int check_group(struct rpc *rpc, struct invite_group group, struct usable
     return 0;
 }
 
-/* Look up the request's `code`. Returns ERR_NOT_FOUND if the invitation has ended, or if its
+/* Look up `code`. Returns ERR_NOT_FOUND if the invitation has ended, or if its
  * creator has lost access or is no longer an administrator. A guest's invitation also needs a
  * usable group, without which the guest could reach nobody. */
-static int find_usable(struct rpc *rpc, struct usable_invite *out)
+static int find_usable(struct rpc *rpc, struct slice code, struct usable_invite *out)
 {
     const struct invite *invite = &out->found.invite;
     struct permit creator = {0};
     out->groups = (struct invite_groups){0};
-    int err = invite_find(rpc->task, arg_text(rpc->args, "code"), &out->found);
+    int err = invite_find(rpc->task, code, &out->found);
     if (err == 0 && invite->by.len > 0)
         err = permit_await(rpc->task, &creator, rpc->worker, invite->by);
     if (err != 0) return err == ERR_PERM ? ERR_NOT_FOUND : err;
@@ -73,6 +76,24 @@ static int find_usable(struct rpc *rpc, struct usable_invite *out)
         err = check_group(rpc, invite->groups.at[i], out);
     bool stranded = slice_is(invite->rank, RANK_GUEST) && out->groups.count == 0;
     return err == 0 && stranded ? ERR_NOT_FOUND : err;
+}
+
+int join_read_invitation(struct rpc *rpc, struct slice code, struct found_invite *found,
+                         struct account *account)
+{
+    struct usable_invite usable;
+    const struct invite *invite = &found->invite;
+    int err = find_usable(rpc, code, &usable);
+    if (err != 0) return err;
+    *found = usable.found;
+    account->created_via = slice_str(ACCOUNT_VIA_INVITATION);
+    account->invitation = found->id;
+    account->by = invite->by;
+    account->chat = invite->groups.at[0].chat;
+    account->groups = invite_groups_encode(rpc->task, &invite->groups);
+    account->rank = invite->rank;
+    account->guest_until_ms = invite->guest_until_ms;
+    return 0;
 }
 
 /* Report whether the display name is taken. This is skipped for invited guests and under `org
@@ -111,7 +132,7 @@ static int route_invitation(struct rpc *rpc)
     struct usable_invite usable;
     const struct invite *invite = &usable.found.invite;
     struct item_view name = {0};
-    int err = find_usable(rpc, &usable);
+    int err = find_usable(rpc, arg_text(rpc->args, "code"), &usable);
     if (err == 0 && invite->by.len > 0)
         err = db_get(rpc->task, KEY(USER_STREAM, invite->by), slice_str(USER_NAME), &name);
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_INVALID) : err;
@@ -136,7 +157,7 @@ static int route_accept(struct rpc *rpc)
 {
     struct usable_invite usable;
     struct slice group;
-    int err = find_usable(rpc, &usable);
+    int err = find_usable(rpc, arg_text(rpc->args, "code"), &usable);
     if (err == 0) err = sign_up_accept(rpc, &usable.found, &usable.groups, &group);
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_INVALID) : err;
     if (group.len == 0)
@@ -160,7 +181,6 @@ static int read_fields(struct rpc *rpc, struct account *account)
     }
     account_id(buf_bytes(seed), id);
     *account = (struct account){.user = slice_str(id),
-                                .created_via = slice_str(ACCOUNT_VIA_INVITATION),
                                 .name = text_trim_name(arg_text(rpc->args, "name")),
                                 .login = text_trim(arg_text(rpc->args, "login")),
                                 .org = text_trim_name(arg_text(rpc->args, "org"))};
@@ -201,9 +221,8 @@ static int create_account(struct rpc *rpc, struct account *account, bool keyed)
 {
     struct task *task = rpc->task;
     struct slice code = arg_text(rpc->args, "code");
-    struct usable_invite usable;
-    const struct invite *invite = &usable.found.invite;
-    int err = find_usable(rpc, &usable);
+    struct found_invite found;
+    int err = join_read_invitation(rpc, code, &found, account);
     if (err != 0) return err;
     if (account->login.len > 0) {
         /* There is no user yet, so charge the hashing to the invitation's budget. */
@@ -213,13 +232,7 @@ static int create_account(struct rpc *rpc, struct account *account, bool keyed)
         if (err != 0)
             return err == ERR_EXISTS ? rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN}) : err;
     }
-    account->invitation = usable.found.id;
-    account->by = invite->by;
-    account->chat = invite->groups.at[0].chat;
-    account->groups = invite_groups_encode(task, &invite->groups);
-    account->rank = invite->rank;
-    account->guest_until_ms = invite->guest_until_ms;
-    err = sign_up_begin(task, &usable.found, account);
+    err = sign_up_begin(task, &found, account);
     /* On failure, release the login, unless the request has an idempotency key. A concurrent
      * request with the same key may have succeeded, and its account needs the login. */
     if (err != 0 && err != ERR_UNKNOWN && account->login.len > 0 && !keyed)
@@ -265,6 +278,7 @@ static int route_join(struct rpc *rpc)
         if (err == 0) err = create_and_log_in(rpc, &account, keyed);
     }
     if (err != 0) return err == ERR_NOT_FOUND ? rpc_refuse(rpc, INVITE_INVALID) : err;
+    confirm_send_first(rpc, account.user);
     struct welcome welcome = welcome_user(rpc, account.user, account.org);
     if (welcome.setup_failed)
         return rpc_fail(rpc, FAULT_UNKNOWN,

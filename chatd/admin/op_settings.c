@@ -2,11 +2,10 @@
 #include "chatd/admin/settings.h"
 #include "chatd/rpc/rpc.h"
 
-static const char *const NAMES[SETTINGS_COUNT] = {[SETTING_VISIBILITY] = "visibility",
-                                                  [SETTING_NOTIFICATIONS] = "notifications",
-                                                  [SETTING_ENCRYPTION] = "encryption",
-                                                  [SETTING_NOTIFY_DEFAULT] = "notify_default",
-                                                  [SETTING_SECOND_FACTOR] = "second_factor"};
+static const char *const NAMES[SETTINGS_COUNT] = {
+    [SETTING_VISIBILITY] = "visibility",       [SETTING_NOTIFICATIONS] = "notifications",
+    [SETTING_ENCRYPTION] = "encryption",       [SETTING_NOTIFY_DEFAULT] = "notify_default",
+    [SETTING_SECOND_FACTOR] = "second_factor", [SETTING_ADDRESSES] = "addresses"};
 
 static int op_admin_settings(struct rpc *rpc)
 {
@@ -45,10 +44,13 @@ const struct op_row SETTINGS_OPS[] = {
          ALWAYS("notify_default", "string",
                 "what notifies a user who has not chosen a rule: `all` or `mentions`"),
          ALWAYS("second_factor", "string",
-                "who must set up a second factor: `optional`, `admins` or `everyone`")),
+                "who must set up a second factor: `optional`, `admins` or `everyone`"),
+         ALWAYS("addresses", "string",
+                "who sees email addresses: `members`, which includes bots, or `hidden`")),
      .example = "{}",
      .answer = "{\"visibility\":\"all\",\"notifications\":\"text\",\"encryption\":\"allowed\","
-               "\n           \"notify_default\":\"all\",\"second_factor\":\"optional\"}"},
+               "\n           \"notify_default\":\"all\",\"second_factor\":\"optional\","
+               "\n           \"addresses\":\"members\"}"},
 
     {.name = "admin.set",
      .run = op_admin_set,

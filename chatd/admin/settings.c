@@ -43,6 +43,12 @@ const struct org_setting ORG_SETTINGS[SETTINGS_COUNT] = {
          .values = {{FACTOR_OPTIONAL, "a second factor is optional"},
                     {FACTOR_ADMINS, "administrators need an authenticator app or a passkey"},
                     {FACTOR_EVERYONE, "everyone needs an authenticator app or a passkey"}}},
+    [SETTING_ADDRESSES] =
+        {.key = ORG_ADDRESSES,
+         .action = "org.addresses",
+         .expected = "hidden or members",
+         .values = {{ADDRESSES_HIDDEN, "users do not see each other's email addresses"},
+                    {ADDRESSES_MEMBERS, "members and bots can see and look up email addresses"}}},
 };
 
 const struct org_value *setting_value(const struct org_setting *setting, struct slice name)

@@ -5,6 +5,7 @@
  * because Slack's libraries retry on any other status. Tests: web_bolt_test. */
 #include <stdlib.h>
 
+#include "chatd/accounts/address.h"
 #include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/membership.h"
@@ -38,7 +39,7 @@ static int refuse(struct rpc *rpc, const char *error)
 /* The arguments of a request, in the task's memory. */
 struct api_args {
     struct slice json; /* All the arguments, as a JSON object in UTF-8. */
-    struct slice token, channel, thread_ts, ts, user;
+    struct slice token, channel, thread_ts, ts, user, email;
     bool broadcast;
     bool has_two_texts; /* `markdown_text` comes with `text` or `blocks`. */
 };
@@ -106,6 +107,7 @@ static bool read_args(struct task *task, struct slice query, struct api_args *ar
     args->thread_ts = task_copy(task, json_member_slice(tree, "thread_ts"));
     args->ts = task_copy(task, json_member_slice(tree, "ts"));
     args->user = task_copy(task, json_member_slice(tree, "user"));
+    args->email = task_copy(task, json_member_slice(tree, "email"));
     json_decref(tree);
     return true;
 }
@@ -320,6 +322,39 @@ static int describe_bot(struct rpc *rpc, struct slice bot)
     return 0;
 }
 
+/* The bot's own user.get decides whether it may see the user and the address. */
+static int look_up_by_email(struct rpc *rpc, struct slice bot, struct slice address)
+{
+    struct address_holder owner;
+    struct slice email, name = slice_str("\"\"");
+    bool visible;
+    int err = address_is_visible(rpc->task, bot, &visible);
+    if (err == 0 && !visible) return refuse(rpc, "missing_scope");
+    if (err == 0) err = address_find_owner(rpc->task, address, &owner);
+    if (err == ERR_NOT_FOUND) return refuse(rpc, "users_not_found");
+    if (err != 0) return respond(rpc, 503, 0, "service_unavailable");
+    const char *id = task_copy(rpc->task, owner.user).data;
+    struct reply found = rpc_call(rpc->task, rpc->worker, bot, "user.get",
+                                  task_format(rpc->task, "{\"user\":\"%s\",\"email\":true}", id));
+    if (failed_for_now(rpc, found.status, found.after_ms)) return 0;
+    if (!scan_member(found.body, "email", &email)) return refuse(rpc, "users_not_found");
+    (void)scan_member(found.body, "name", &name);
+    struct buf *out = rpc->reply;
+    out_key_bool(out, "ok", true);
+    out_key(out, "user");
+    out_object(out);
+    out_key_string(out, "id", owner.user);
+    out_key_string(out, "team_id", slice_str(SLACK_TEAM));
+    out_key_raw(out, "real_name", name);
+    out_key(out, "profile");
+    out_object(out);
+    out_key_raw(out, "real_name", name);
+    out_key_raw(out, "email", email);
+    out_object_end(out);
+    out_object_end(out);
+    return 0;
+}
+
 /* Set *bot to the token's bot. Returns ERR_PERM unless the token belongs to an active bot. */
 static int authenticate(struct rpc *rpc, struct slice token, struct slice *bot)
 {
@@ -346,8 +381,10 @@ static int serve(struct rpc *rpc, const struct api_args *args)
     size_t i = 0;
     while (i < ARRAY_COUNT(CHAT_METHODS) && strcmp(method, CHAT_METHODS[i].name) != 0)
         i++;
-    if (i == ARRAY_COUNT(CHAT_METHODS)) return refuse_method(rpc, method);
+    bool is_lookup = strcmp(method, "users.lookupByEmail") == 0;
+    if (i == ARRAY_COUNT(CHAT_METHODS) && !is_lookup) return refuse_method(rpc, method);
     if (!rate_hook(rpc->worker, bot, &fault)) return respond(rpc, 429, RETRY_MS, "ratelimited");
+    if (is_lookup) return look_up_by_email(rpc, bot, args->email);
     struct app_reply reply = {
         .bot = bot, .chat = args->channel, .broadcast = args->broadcast, .mentions = true};
     return channel_refused(rpc, &reply) ? 0 : CHAT_METHODS[i].run(rpc, args, &reply);

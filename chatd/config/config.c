@@ -171,6 +171,7 @@ SETTER(audience, config_text, &config->audience)
 SETTER(oidc, config_checked, &config->oidc.issuer, oauth_url_valid,
        "expected the provider's issuer URL: https://HOST or https://HOST/PATH")
 SETTER(oidc_client, config_text, &config->oidc.client)
+SETTER(oidc_users, config_text, &config->oidc.users)
 SETTER(oidc_admins, config_text, &config->oidc.admins)
 SETTER(oidc_guests, config_text, &config->oidc.guests)
 SETTER(oidc_secret, config_secret, &config->oidc.secret)
@@ -500,6 +501,10 @@ static const struct option OPTIONS[] = {
      set_oidc},
     {"oidc-client", "ID", "set the client id that the provider issued for Parley", set_oidc_client},
     {"oidc-secret", "FILE", "read the client secret from FILE", set_oidc_secret},
+    {"oidc-users", "GROUP|" OIDC_EVERYONE,
+     "create accounts for members of this identity provider group, or for everyone who can log in "
+     "there (default: for verified addresses in the organization's domains)",
+     set_oidc_users},
     {"oidc-admins", "GROUP",
      "give the administrator role to members of this identity provider group", set_oidc_admins},
     {"oidc-guests", "GROUP", "give the guest role to members of this identity provider group",
@@ -827,6 +832,7 @@ static void remove_services(struct front_config *config)
     free(config->oidc.issuer);
     free(config->oidc.client);
     free(config->oidc.secret);
+    free(config->oidc.users);
     free(config->oidc.admins);
     free(config->oidc.guests);
     config->oidc =

@@ -23,10 +23,13 @@ enum {
     CONFIG_NODES_MAX = NODES_MAX,
 };
 
+#define OIDC_EVERYONE "everyone"
+
 /* The company's identity provider: chatd/sso/oidc.h. All owned. */
 struct front_oidc {
     char *issuer; /* NULL: there is none. */
     char *client, *secret;
+    char *users;   /* The group that may have accounts, OIDC_EVERYONE, or NULL. */
     char *admins;  /* The group of administrators; NULL: the provider does not say who is one. */
     char *guests;  /* The group of guests; NULL: the provider does not say who is one. */
     uint64_t days; /* So long people are signed in by it. */

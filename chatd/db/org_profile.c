@@ -1,9 +1,12 @@
 /* chatd/db/org_profile.c -- see org_profile.h. */
 #include "chatd/db/org_profile.h"
 
+#include <ctype.h>
+
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/photo.h"
+#include "chatd/mail/mail.h"
 #include "log/base/bytes.h"
 
 enum { ROWS_MAX = 16 }; /* Leaves room for fields that later versions add. */
@@ -22,10 +25,50 @@ int org_profile_read(struct task *task, struct org_profile *out)
                                 .logo = find_item(rows, slice_str(ORG_LOGO)).value,
                                 .emoji = find_item(rows, slice_str(ORG_EMOJI)).value,
                                 .meeting_link = find_item(rows, slice_str(ORG_MEETING_LINK)).value,
+                                .domains = find_item(rows, slice_str(ORG_DOMAINS)).value,
                                 .sample_ms = sample.len > 0 ? slice_integer(sample) : 0};
     while (channels.len > 0 && out->channels_count < ORG_CHANNELS_MAX)
         out->channels[out->channels_count++] = slice_split(&channels, ' ');
     return 0;
+}
+
+/* Return the domain of an address in lowercase ASCII, or NULL if the address is invalid. */
+static const char *domain_of(struct slice address, char out[MAIL_ENCODED_BYTES])
+{
+    char text[MAIL_ADDRESS_BYTES_MAX + 1] = "";
+    if (!mail_address_valid(address)) return NULL;
+    memcpy(text, address.data, address.len);
+    if (!mail_encode_address(text, out)) return NULL;
+    for (char *at = out; *at != '\0'; at++)
+        *at = (char)tolower((unsigned char)*at);
+    return strchr(out, '@') + 1;
+}
+
+bool org_has_domain_of(const struct org_profile *org, struct slice address)
+{
+    char encoded[MAIL_ENCODED_BYTES];
+    const char *domain = domain_of(address, encoded);
+    for (struct slice rest = org->domains; domain != NULL && rest.len > 0;)
+        if (slice_is(slice_split(&rest, ','), domain)) return true;
+    return false;
+}
+
+bool org_domains_parse(struct task *task, struct slice typed, struct slice *out)
+{
+    struct buf *list = task_buf(task);
+    while (typed.len > 0) {
+        char encoded[MAIL_ENCODED_BYTES];
+        struct slice one = slice_split(&typed, ',');
+        while (slice_starts(one, " "))
+            one = slice_from(one, 1);
+        const char *domain =
+            domain_of(task_format(task, "x@%.*s", (int)one.len, (const char *)one.data), encoded);
+        if (domain == NULL) return false;
+        if (list->len > 0) buf_u8(list, ',');
+        buf_str(list, domain);
+    }
+    *out = buf_bytes(list);
+    return list->len <= ORG_DOMAINS_BYTES_MAX;
 }
 
 bool org_change_add_channel(struct org_change *change, struct slice chat)
@@ -67,6 +110,10 @@ struct slice org_change_text(struct task *task, const struct org_change *change)
         buf_str(text, change->meeting_link.len > 0 ? ", meeting link " : ", no meeting link");
         buf_append(text, change->meeting_link);
     }
+    if (change->has_domains) {
+        buf_str(text, change->domains.len > 0 ? ", email domains " : ", no email domains");
+        buf_append(text, change->domains);
+    }
     return text->len > 0 ? slice_from(buf_bytes(text), strlen(", ")) : slice_str("");
 }
 
@@ -82,6 +129,7 @@ int org_change_apply(struct task *task, const struct org_change *change)
     }
     if (change->has_name) db_set_or_drop(txn, slice_str(ORG_NAME), change->name);
     if (change->has_channels) db_set_or_drop(txn, slice_str(ORG_CHANNELS), buf_bytes(channels));
+    if (change->has_domains) db_set_or_drop(txn, slice_str(ORG_DOMAINS), change->domains);
     if (change->has_meeting_link)
         db_set_or_drop(txn, slice_str(ORG_MEETING_LINK), change->meeting_link);
     int err = txn->txn.sets_count > 0 ? db_decide(txn) : 0;

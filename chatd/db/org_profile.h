@@ -1,4 +1,4 @@
-/* chatd/db/org_profile.h -- the organization's name, logo and default channels.
+/* chatd/db/org_profile.h -- the organization's name, logo, email domains and default channels.
  *
  * Thread: the task's. Results are in the task's memory. Errors: those of chatd/db/db.h. */
 #ifndef CHATD_DB_ORG_PROFILE_H_
@@ -22,23 +22,33 @@ enum { MEETING_LINK_BYTES_MAX = 256 };
 /* Whether `link` has that format. It may have only characters that need no escaping in a URL. */
 bool meeting_link_valid(struct slice link);
 
+enum { ORG_DOMAINS_BYTES_MAX = 1024 };
+#define ORG_DOMAINS_FORMAT "email domains separated by commas, such as example.org,example.com"
+
+/* Convert a typed list of domains to its stored form. Returns false if the list is invalid. */
+MUST_CHECK bool org_domains_parse(struct task *task, struct slice typed, struct slice *out);
+
 struct org_profile {
     struct slice name;
     struct slice logo;         /* A URL path (chatd/db/photo.h). */
     struct slice emoji;        /* A hash of the list of custom emoji (ORG_EMOJI). */
     struct slice meeting_link; /* A template, see meeting_link_valid. */
+    struct slice domains;      /* See ORG_DOMAINS. */
     struct slice channels[ORG_CHANNELS_MAX];
     unsigned channels_count;
     int64_t sample_ms; /* When sample data was added, or 0. */
 };
 MUST_CHECK int org_profile_read(struct task *task, struct org_profile *out);
+/* Whether `address` is an email address in one of the domains. Subdomains do not count. */
+bool org_has_domain_of(const struct org_profile *org, struct slice address);
 
 /* A change to the profile. A field is changed only if its `has_` flag is set, and an empty value
  * removes the field. */
 struct org_change {
-    bool has_name, has_logo, has_channels, has_meeting_link;
+    bool has_name, has_logo, has_channels, has_meeting_link, has_domains;
     struct slice name, meeting_link;
-    struct slice logo; /* The image data. */
+    struct slice domains; /* From org_domains_parse. */
+    struct slice logo;    /* The image data. */
     struct slice channels[ORG_CHANNELS_MAX];
     unsigned channels_count;
 };

@@ -477,8 +477,8 @@ enum { KEY_QUEUE_MESSAGES = 1 };
 #define LOGIN_EMAIL "login/email"
 #define LOGIN_USER "user"     /* The id of the user who has the login. */
 #define LOGIN_CLAIMED_AT "at" /* The u64 time at which the user took this login. */
-/* via/<user> is present if the user logs in with this name through the company directory.
- * It counts only while USER_MANAGED_PROFILE lists the stream. */
+/* via/<user> is present if the company directory or the identity provider gave the user this name.
+ * It counts only while USER_MANAGED_PROFILE lists the stream, or the name is their LOGIN_EMAIL. */
 #define LOGIN_ALIAS "via/"
 
 /* ---- Invitations, passkey challenges and single sign-on sessions ---- */
@@ -625,8 +625,14 @@ enum org_notices { NOTICES_WHOLE, NOTICES_NAMED, NOTICES_BARE };
 #define ORG_CHANNELS "p/channels" /* The groups that new members join, separated by spaces. */
 #define ORG_EMOJI "p/emoji"       /* A hash of the list of custom emoji, if there are any. */
 #define ORG_SAMPLE "p/sample"     /* When `parley dev --demo` added sample data, in decimal. */
+/* The company's email domains, in lowercase ASCII and separated by commas. */
+#define ORG_DOMAINS "p/domains"
 /* The template for meeting links. */
 #define ORG_MEETING_LINK "p/meeting"
+
+#define ORG_ADDRESSES "addresses"   /* Who sees email addresses (chatd/accounts/address.h). */
+#define ADDRESSES_HIDDEN "hidden"   /* Nobody (the default). */
+#define ADDRESSES_MEMBERS "members" /* Members and bots. */
 
 /* The notification rule of users who have not chosen one. */
 #define ORG_NOTIFY_RULE "notify"

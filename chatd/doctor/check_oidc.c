@@ -1,5 +1,6 @@
 /* chatd/doctor/check_oidc.c -- go through single sign-on as far as that is possible without a user:
  * discovery, the keys, the token endpoint and the authorization endpoint. */
+#include "chatd/db/org_profile.h"
 #include "chatd/doctor/probe.h"
 #include "chatd/doctor/report.h"
 #include "chatd/proto/json.h"
@@ -130,6 +131,40 @@ static void check_redirect(struct doctor *doctor, struct oidc *oidc, const struc
                "Test it by logging in.", .warning = true);
 }
 
+/* Say who gets an account at their first login (chatd/sso/oidc_rule.h). */
+static void check_admission(struct doctor *doctor, const json_t *claims)
+{
+    struct task *task = doctor->task;
+    struct org_profile org;
+    if (doctor->config->oidc.users != NULL) {
+        report_note(doctor, "New accounts: oidc-users admits %s", doctor->config->oidc.users);
+        return;
+    }
+    task->deadline_ms = DOCTOR_CLUSTER_MS;
+    if (task->client == NULL || org_profile_read(task, &org) != 0) {
+        report_note(doctor,
+                    "New accounts: the cluster is not reachable, so its email domains were "
+                    "not checked");
+    } else if (org.domains.len == 0) {
+        REPORT(doctor, NULL, "admission",
+               "No rule admits new members, unless they have an invitation or a role group.",
+               "Run `parley org profile --domains DOMAIN`, or set oidc-users to a group or "
+               "to " OIDC_EVERYONE ".",
+               .warning = true);
+    } else if (claims != NULL && !json_contains(claims, "email_verified")) {
+        REPORT(
+            doctor, NULL, "email-unverified",
+            "The provider does not list the claim email_verified, and an unverified address "
+            "admits nobody.",
+            "In Entra ID, add the optional claims email and xms_edov to the ID token. Otherwise, "
+            "set oidc-users.",
+            .warning = true);
+    } else {
+        report_note(doctor, "New accounts: verified addresses in %.*s", (int)org.domains.len,
+                    (const char *)org.domains.data);
+    }
+}
+
 static void check_provider(struct doctor *doctor, struct oidc_exchange *exchange)
 {
     const char *origin = doctor->options->origin;
@@ -143,6 +178,7 @@ static void check_provider(struct doctor *doctor, struct oidc_exchange *exchange
     check_scopes(doctor, json_object_get(exchange->discovery, "scopes_supported"));
     if (check_client(doctor, exchange->oidc, &trip) && origin != NULL)
         check_redirect(doctor, exchange->oidc, &trip);
+    check_admission(doctor, json_object_get(exchange->discovery, "claims_supported"));
 }
 
 void check_oidc(struct doctor *doctor)

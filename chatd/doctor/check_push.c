@@ -11,8 +11,6 @@
 #include "chatd/proto/json.h"
 #include "raft/http/url.h"
 
-enum { CLUSTER_MS = 3000 };
-
 static const struct problem APNS_REFUSALS[] = {
     {"key", "APNs does not accept the signing key.",
      "Check the team id, the key id and the .p8 file in apns-key, and that the key has not been "
@@ -57,7 +55,7 @@ static void check_vapid_key(struct doctor *doctor, const char *subject)
 {
     struct task *task = doctor->task;
     struct item_view item;
-    task->deadline_ms = CLUSTER_MS;
+    task->deadline_ms = DOCTOR_CLUSTER_MS;
     int err = task->client == NULL
                   ? ERR_CLOSED
                   : db_get(task, slice_str(PUSH_STREAM), slice_str(PUSH_VAPID), &item);

@@ -8,7 +8,7 @@
 
 static const struct doctor_check PROXY = {"proxy", "origin", .run = check_proxy};
 static const struct doctor_check SMTP = {"smtp", "mail", .run = check_smtp};
-static const struct doctor_check OIDC = {"oidc", "oidc", .run = check_oidc};
+static const struct doctor_check OIDC = {"oidc", "oidc", .run = check_oidc, .uses_cluster = true};
 static const struct doctor_check S3 = {"s3", "s3", .run = check_s3};
 static const struct doctor_check WEBPUSH = {"webpush", "nodes", .run = check_webpush,
                                             .uses_cluster = true};

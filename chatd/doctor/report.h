@@ -7,6 +7,8 @@
 #include "chatd/doctor/doctor.h"
 #include "chatd/net/outgoing.h"
 
+enum { DOCTOR_CLUSTER_MS = 3000 }; /* How long a check waits for the cluster. */
+
 /* A running check. */
 struct doctor {
     const struct doctor_options *options;

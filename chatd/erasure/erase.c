@@ -107,9 +107,13 @@ static int release_login(struct task *task, struct slice login, struct slice use
 
 static int release_aliases(struct task *task, struct slice own, struct slice user)
 {
-    struct item_view profile = {0};
+    struct item_view profile = {0}, email = {0};
     int err = db_get(task, own, slice_str(USER_MANAGED_PROFILE), &profile);
-    struct slice list = login_aliases_of(profile.value), login;
+    if (err == 0) err = db_get(task, own, slice_str(LOGIN_EMAIL), &email);
+    struct buf *aliases = task_buf(task);
+    buf_append(aliases, login_aliases_of(profile.value));
+    if (email.version != 0) login_alias_add(aliases, email.value);
+    struct slice list = buf_bytes(aliases), login;
     while (err == 0 && login_alias_next(task, &list, slice_str(""), &login)) {
         struct db_txn *txn = db_txn(task, login);
         db_drop(txn, db_name(task, LOGIN_ALIAS, user));

@@ -249,7 +249,7 @@ export class Parley extends Link {
     /**
      * Sends a message exactly once. Resolves when a majority of nodes have it on disk, and rejects if
      * the server refuses it. Messages to the same chat are sent in the order of the calls.
-     * @param {string} to - a chat id (`c/...` or `d/.../...`), or a user's id or username
+     * @param {string} to - a chat id (`c/...` or `d/.../...`), or a user's id, username or email address
      * @param {string | object} what - the text, or a complete message body
      * @param {More} [more]
      * @returns {Promise<{s?: number, ts?: number, dup?: boolean}>}

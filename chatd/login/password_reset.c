@@ -6,11 +6,13 @@
  * and logs in this one. A user who has a second factor must provide it. The exception is a link
  * that removes the factor, which only an administrator or an operator can create. Tests:
  * signin_test, account_test. */
+#include "chatd/accounts/address.h"
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/ldap_check.h"
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/reset_link.h"
+#include "chatd/accounts/route_confirm.h"
 #include "chatd/accounts/second_factor.h"
 #include "chatd/accounts/text.h"
 #include "chatd/admin/identity.h"
@@ -56,6 +58,32 @@ static void email_link(struct task *task, void *arg)
     forgot->worker->signins.mailing--;
 }
 
+/* Email a link with which the owner of a verified address links their company login. The link names
+ * no identity, so a stranger who requests it gains nothing if the owner opens it. */
+static void email_linking_code(struct task *task, void *arg)
+{
+    struct forgot *forgot = arg;
+    struct address_holder owner = {0};
+    struct slice rows = {0};
+    int err = address_find_owner(task, forgot->typed, &owner);
+    if (err == 0 && !owner.managed)
+        err = account_read(account_txn(task, owner.user), LOGIN_STREAMS, LOGIN_ROWS_MAX, &rows);
+    struct slice address = email_address(rows);
+    struct reset_link link = {.kind = RESET_LINKING, .user = owner.user};
+    if (err == 0 && address.len > 0 && reset_link_create(task, &link) == 0) {
+        const char *page = forgot->worker->front->config->origins[0];
+        email_printf(forgot->worker, link.user, address, "Link your Parley account",
+                     "We received a request to link your company login to your Parley account at\n"
+                     "%s\n\n"
+                     "Open this link, and then log in with your company login. It works once and "
+                     "expires in an hour:\n\n"
+                     "%s/#link=%s\n\n"
+                     "If you did not request this, you can ignore this email.\n",
+                     page, page, (const char *)link.code.data);
+    }
+    forgot->worker->signins.mailing--;
+}
+
 static int may_email(struct rpc *rpc)
 {
     struct fault fault = {0};
@@ -80,7 +108,7 @@ static int route_forgot(struct rpc *rpc)
     int err =
         forgot->typed.len > 0 ? may_email(rpc) : rpc_bad_field(rpc, "login", "must not be blank");
     if (err == 0) {
-        task_start(task, email_link, forgot);
+        task_start(task, arg_flag(rpc->args, "link") ? email_linking_code : email_link, forgot);
     } else {
         worker->signins.mailing--;
         task_destroy(task);
@@ -209,6 +237,7 @@ static int route_reset(struct rpc *rpc)
             err = managed.version != 0 ? use_company_password(rpc, txn, &link)
                                        : set_password(rpc, txn, &link, &login.value);
         if (err == 0) err = identity_finish_recovery(txn);
+        if (err == 0 && login.key.len == 0) confirm_send_first(rpc, link.user);
     }
     if (err == ERR_NOT_FOUND && txn != NULL && txn->outcome.failed == no_new_passkey)
         return rpc_fail(rpc, FAULT_RATE, "a passkey was added at the same time: try again");
@@ -226,7 +255,9 @@ const struct op_row RESET_ROUTES[] = {
     {.name = "/v1/forgot",
      .guards = GUARD_PUBLIC,
      .run = route_forgot,
-     .fields = FIELDS(REQUIRED("login", STRING, "an email address", .max = LOGIN_BYTES_MAX))},
+     .fields =
+         FIELDS(REQUIRED("login", STRING, "an email address", .max = LOGIN_BYTES_MAX),
+                OPTIONAL("link", BOOL, "`true`: send a code that links a company login instead"))},
     {.name = "/v1/reset",
      .guards = GUARD_PUBLIC,
      .audit_when = "an administrator's login, or removing a second factor",

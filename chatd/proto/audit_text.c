@@ -123,6 +123,8 @@ static const struct line {
     {"org.set", NULL, "changed the organization's profile: {how}"},
     {"org.people", "all", "let users see everyone"},
     {"org.people", "shared", "let users see only people who share a channel with them"},
+    {"org.addresses", "members", "let members see each other's email addresses"},
+    {"org.addresses", "hidden", "hid email addresses from members"},
     {"org.notices", NULL, "set the content of push notifications to: {how}"},
     {"org.notify", NULL, "set the default notification rule to: {how}"},
     {"org.encrypt", NULL, "set end-to-end encryption to: {how}"},

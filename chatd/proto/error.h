@@ -31,7 +31,7 @@
     X(409, COUNTER, false, "this device has used a higher counter: set up a new device")        \
     X(409, NOKEYS, false, "a user has not set up encryption yet")                               \
     X(409, TAKEN, false, "this login or name is already taken")                                 \
-    X(409, UNLINKED, false, "your existing account needs `parley ldap link`: ask an operator")  \
+    X(409, UNLINKED, false, "you already have an account: link it to your company login")       \
     X(409, CROWDED, false, "this call is full")                                                 \
     X(410, INVITE, false, "this invitation has been used up or has expired")                    \
     X(410, RESET, false, "this link was already used or has expired: request a new one")        \

@@ -109,21 +109,14 @@ int managed_find(struct task *task, struct slice id, struct managed_account *acc
     return err == 0 && !slice_equal(account->id, id) ? ERR_NOT_FOUND : err;
 }
 
-int managed_find_local(struct task *task, struct slice login, struct managed_account *account,
-                       bool *confirmed)
+int managed_find_local(struct task *task, struct slice aliases, struct address_holders *out)
 {
-    char name[LOGIN_STREAM_BYTES];
-    struct slice stream, rows;
-    struct item_view own, mark;
-    int err = login_resolve(task, login, name, &stream);
-    if (err == 0) err = read_holder(task, stream, account);
-    if (err == 0 && account->id.len > 0) err = ERR_NOT_FOUND;
-    if (err == 0)
-        err = db_list(task, KEY(USER_STREAM, slice_str(account->user)), slice_str(LOGIN_STREAMS),
-                      LOGIN_ROWS_MAX, &rows);
-    if (err != 0) return err;
-    *confirmed = !login_unconfirmed(rows, &own, &mark) && mail_address_valid(own.value);
-    return slice_equal(own.key, stream) ? 0 : ERR_NOT_FOUND;
+    unsigned count = 0;
+    int err = address_find_holders(task, aliases, out);
+    for (unsigned i = 0; i < out->count; i++)
+        if (!out->at[i].managed) out->at[count++] = out->at[i];
+    out->count = count;
+    return err;
 }
 
 /* ---- comparing an account with its directory entry ---- */
@@ -463,6 +456,7 @@ int managed_create(struct task *task, const struct managed_entry *entry, const c
     const struct account created = {.user = slice_str(holder.user),
                                     .created_via = slice_str(source),
                                     .name = entry->name.len > 0 ? entry->name : entry->login,
+                                    .rank = slice_str(entry->guest ? RANK_GUEST : ""),
                                     .login = entry->login,
                                     .login_stream = stream,
                                     .password = slice_str(PASSWORD_MANAGED),
@@ -493,6 +487,7 @@ int managed_link(struct task *task, const struct managed_account *account,
     bool moves = account->id.len > 0 && !slice_equal(former, stream);
     struct managed_account linked;
     int err = login_claim(task, slice_str(""), stream, user);
+    if (err == 0) err = login_index_email(task, user, slice_str(""));
     if (err != 0) return err;
     struct db_txn *txn = txn_if_unchanged(task, account);
     if (moves) db_drop(txn, former);

@@ -12,6 +12,7 @@
 #ifndef CHATD_PROVISION_MANAGED_H_
 #define CHATD_PROVISION_MANAGED_H_
 
+#include "chatd/accounts/address.h"
 #include "chatd/db/lease.h"
 
 enum managed_role { MANAGED_MEMBER, MANAGED_ADMIN, MANAGED_GUEST };
@@ -58,10 +59,9 @@ struct managed_account {
 MUST_CHECK int managed_read(struct task *task, struct managed_account accounts[], size_t count);
 /* Find the account linked to the directory entry `id`. Returns ERR_NOT_FOUND if there is none. */
 MUST_CHECK int managed_find(struct task *task, struct slice id, struct managed_account *account);
-/* Find the unmanaged account that has this login, or return ERR_NOT_FOUND. *confirmed is set if the
- * login is a verified email address. */
-MUST_CHECK int managed_find_local(struct task *task, struct slice login,
-                                  struct managed_account *account, bool *confirmed);
+/* Find the unmanaged accounts that have one of an entry's aliases. */
+MUST_CHECK int managed_find_local(struct task *task, struct slice aliases,
+                                  struct address_holders *out);
 
 /* The changes needed to make an account match its directory entry. */
 enum managed_change {

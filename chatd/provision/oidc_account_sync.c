@@ -5,6 +5,7 @@
 #include "chatd/admin/user_state.h"
 #include "chatd/sso/oidc_enter.h"
 #include "chatd/sso/oidc_lease.h"
+#include "chatd/sso/oidc_rule.h"
 #include "log/base/bytes.h"
 
 #define OIDC_OPERATOR "single sign-on" /* The actor in the audit log. */
@@ -155,8 +156,9 @@ int oidc_account_renew(struct oidc_context context, const struct front_oidc *set
     if (answer != OIDC_OK) return 0;
     err = extend_access(task, settings, &account, refresh->person.refresh_token);
     if (err != 0 || refresh->person.incomplete) return err;
-    return has(&account, USER_MANAGED) ? 0
-                                       : update_role(task, settings, &account, &refresh->person);
+    if (has(&account, USER_MANAGED)) return 0;
+    err = oidc_rule_apply(task, settings, &refresh->person);
+    return err != 0 ? err : update_role(task, settings, &account, &refresh->person);
 }
 
 int oidc_account_exclude(struct task *task, const struct front_oidc *settings, struct slice user,

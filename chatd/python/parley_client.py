@@ -476,8 +476,8 @@ class Parley(_Link):
     def send(self, to: str, what: str | _Json, key: str | None = None, **more: Any) -> _Json:
         """Send a message exactly once, and return when a majority of nodes have it on disk.
 
-        to: a chat id (c/... or d/.../...), or a user's id or username. An unknown user is refused,
-            unless the token is signed: its application may have users who have not connected yet.
+        to: a chat id (c/... or d/.../...), or a user's id, username or email address. An unknown user is
+            refused, unless the token is signed: its application may have users who have not connected yet.
         what: the text, or a complete message body.
         key: an idempotency key. Sending the same key to the same chat again does not create a second message.
         """

@@ -9,9 +9,10 @@
  * Some callers may not see all users (chatd/live/visibility.h), and the results omit the hidden
  * users. These callers also get encrypted cursors, because a cursor holds the name and id of the
  * last user scanned. */
-#include "chatd/accounts/login.h"
+#include "chatd/accounts/address.h"
 #include "chatd/db/directory.h"
 #include "chatd/live/visibility.h"
+#include "chatd/mail/mail.h"
 #include "chatd/proto/secret.h"
 #include "chatd/rpc/rpc.h"
 #include "chatd/search/group_listing.h"
@@ -232,15 +233,11 @@ static int write_matches(struct search *search)
     return err;
 }
 
-/* Add the user with exactly this username to the reply. A prefix does not match, so that usernames
- * cannot be enumerated. An email address does not match either. */
-static int write_by_username(struct search *search, struct slice typed)
+/* Add the user with this id to the reply, unless they are deactivated. */
+static int write_one(struct search *search, struct slice user)
 {
     struct task *task = search->rpc->task;
-    struct slice user;
     struct item_view off, name;
-    /* Do not fail the search just because the username lookup failed. */
-    if (login_find_username(task, typed, &user) != 0) return 0;
     struct slice stream = db_name(task, USER_STREAM, user);
     int err = db_get(task, stream, slice_str(USER_OFF), &off);
     if (err == 0) err = db_get(task, stream, slice_str(USER_NAME), &name);
@@ -248,6 +245,28 @@ static int write_by_username(struct search *search, struct slice typed)
     if (rpc_session(search->rpc) == NULL) return ERR_CANCELED;
     return write_users(search, &(struct directory_entry){.subject = stream, .title = name.value},
                        1);
+}
+
+/* Only a whole username or address matches, so that they cannot be enumerated. An address never
+ * matches a name for a caller who relies on it, because anyone can choose any name. */
+static int write_found_users(struct search *search, struct slice text)
+{
+    struct rpc *rpc = search->rpc;
+    struct address_holder owner;
+    bool is_address = mail_address_valid(text), visible = false;
+    bool first_page = arg_text(rpc->args, "from").len == 0;
+    int err = is_address ? address_is_visible(rpc->task, rpc->user, &visible) : 0;
+    if (err != 0) return err;
+    if (visible || (is_address && id_is_bot(rpc->user))) {
+        err = visible && first_page ? address_find_owner(rpc->task, text, &owner) : ERR_NOT_FOUND;
+        if (err == 0) return write_one(search, owner.user);
+        return err == ERR_NOT_FOUND ? 0 : err;
+    }
+    if (text.len == 0 || search->words.count > 0) err = write_matches(search);
+    if (err != 0 || search->found > 0 || search->more || !first_page || text.len == 0) return err;
+    /* Do not fail the search just because the username lookup failed. */
+    return login_find_username(rpc->task, text, &owner.user) == 0 ? write_one(search, owner.user)
+                                                                  : 0;
 }
 
 static int find(struct rpc *rpc, bool users)
@@ -264,13 +283,10 @@ static int find(struct rpc *rpc, bool users)
         return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
 
     /* Guests find no groups, and a query like "..." has no word that could match. */
-    bool cannot_match =
-        (!users && session->person->guest.is) || (text.len > 0 && search->words.count == 0);
+    bool no_groups = session->person->guest.is || (text.len > 0 && search->words.count == 0);
     out_key(rpc->reply, users ? "users" : "groups");
     out_array(rpc->reply);
-    int err = cannot_match ? 0 : write_matches(search);
-    bool nobody = search->found == 0 && !search->more && arg_text(rpc->args, "from").len == 0;
-    if (err == 0 && users && nobody && text.len > 0) err = write_by_username(search, text);
+    int err = users ? write_found_users(search, text) : no_groups ? 0 : write_matches(search);
     if (err != 0) return err;
     out_array_end(rpc->reply);
     /* With restricted visibility, a full page always reports `more`. Otherwise the flag would
@@ -329,8 +345,9 @@ const struct op_row DIRECTORY_OPS[] = {
      .does =
          "Finds users by the words of their display names, ignoring case and accents. A search "
          "word also matches longer words that start with it. Without `q`, the operation lists "
-         "all users, sorted by name. If no name matches, `q` may be a whole username, but not an "
-         "email address. Users whom the caller may not see are left out.",
+         "all users, sorted by name. If no name matches, `q` may be a whole username. If the "
+         "caller may [see email addresses](PROTOCOL.md#email-addresses), an address in `q` matches "
+         "only the user who has verified it. Users whom the caller may not see are left out.",
      .fields = FIELDS(OPTIONAL("q", STRING, "the words", .max = QUERY_BYTES_MAX),
                       OPTIONAL("from", STRING, "the `next` that the previous page returned",
                                .max = CURSOR_BYTES_MAX),

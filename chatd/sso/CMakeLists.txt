@@ -10,5 +10,6 @@ target_sources(parley_chat PRIVATE
   oidc_lease.c
   oidc_link.c
   oidc_login.c
+  oidc_rule.c
   oidc_session.c
   oidc_provider.c)

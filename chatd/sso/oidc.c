@@ -220,9 +220,11 @@ static enum oidc_result person_read(struct oidc_exchange *exchange, const char *
         if (end == OIDC_OK) oidc_claims_profile(claims, admins, guests, out);
     }
     bool is_login = nonce != NULL && nonce[0] != '\0';
-    bool needs_userinfo = (is_login && json_object_get(claims, "name") == NULL) ||
-                          (exchange->needs_groups && !out->groups_known) ||
-                          (admins != NULL && !out->admin) || (guests != NULL && !out->guest);
+    bool needs_groups = exchange->needs_groups || (is_login && exchange->settings->users != NULL);
+    bool needs_userinfo =
+        (is_login && (json_object_get(claims, "name") == NULL || !out->email_is_verified)) ||
+        (needs_groups && !out->groups_known) || (admins != NULL && !out->admin) ||
+        (guests != NULL && !out->guest);
     if (end == OIDC_OK && needs_userinfo) end = fetch_userinfo(exchange, tokens, out);
     json_decref(claims);
     const char *scope = scope_withheld(exchange, tokens);

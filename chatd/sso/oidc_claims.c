@@ -119,6 +119,18 @@ static bool email_verified(const json_t *claims)
     return json_is_true(verified) || json_is_text(verified, "true");
 }
 
+/* The userinfo response is read after the ID token, and must not replace a verified address with
+ * one that is not. */
+static void copy_login(const json_t *claims, struct oidc_person *out)
+{
+    static const char *const LOGINS[] = {"email", "preferred_username", "upn", NULL};
+    const json_t *email = json_object_get(claims, "email");
+    bool verified = email_verified(claims) && json_string_length(email) > 0;
+    if (out->email_is_verified && !verified) return;
+    (void)copy_claim(claims, LOGINS, out->login, LOGIN_BYTES_MAX);
+    out->email_is_verified = verified && json_is_text(email, out->login);
+}
+
 uint64_t oidc_group_hash(struct slice name)
 {
     char hex[SECRET_HASH_BYTES + 1];
@@ -150,12 +162,9 @@ void oidc_claims_profile(const json_t *claims, const char *admins, const char *g
                          struct oidc_person *out)
 {
     static const char *const NAMES[] = {"name", "preferred_username", "nickname", "email", NULL};
-    static const char *const LOGINS[] = {"email", "preferred_username", "upn", NULL};
     static const char *const GROUPS[] = {"groups", "roles"};
     (void)copy_claim(claims, NAMES, out->name, ACCOUNT_NAME_BYTES_MAX);
-    (void)copy_claim(claims, LOGINS, out->login, LOGIN_BYTES_MAX);
-    out->email_is_verified |=
-        email_verified(claims) && json_is_text(json_object_get(claims, "email"), out->login);
+    copy_login(claims, out);
     for (size_t i = 0; i < ARRAY_COUNT(GROUPS); i++) {
         out->has_groups |= json_object_get(claims, GROUPS[i]) != NULL;
         add_groups(json_object_get(claims, GROUPS[i]), out);

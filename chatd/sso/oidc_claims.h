@@ -10,19 +10,21 @@
 #include "chatd/accounts/account.h"
 
 /* The results of single sign-on, as X(name, code). The web client receives `code` in the URL. */
-#define OIDC_RESULTS(X)                                                                      \
-    X(OK, "in")            /* Success. */                                                    \
-    X(UNAVAILABLE, "away") /* The provider does not answer. */                               \
-    X(BUSY, "busy")        /* Too many concurrent logins, or the cluster has no leader. */   \
-    X(CLOCK, "clock")      /* The provider's clock differs from ours. */                     \
-    X(CLIENT, "client")    /* The provider rejected our client id or secret. */              \
-    X(DENIED, "denied")    /* The provider or the user denied access. */                     \
-    X(LINKED, "linked")    /* The identity was linked to the logged-in account. */           \
-    X(TAKEN, "taken")      /* The identity belongs to another account. */                    \
-    X(EXPIRED, "late")     /* The attempt expired, was used, or began in another browser. */ \
-    X(INVALID, "odd")      /* The provider's response is invalid. */                         \
-    X(SCOPE, "odd")        /* The provider rejected a scope. */                              \
-    X(DEACTIVATED, "off")  /* The account is deactivated. */
+#define OIDC_RESULTS(X)                                                                       \
+    X(OK, "in")             /* Success. */                                                    \
+    X(UNAVAILABLE, "away")  /* The provider does not answer. */                               \
+    X(BUSY, "busy")         /* Too many concurrent logins, or the cluster has no leader. */   \
+    X(CLOCK, "clock")       /* The provider's clock differs from ours. */                     \
+    X(CLIENT, "client")     /* The provider rejected our client id or secret. */              \
+    X(DENIED, "denied")     /* The provider or the user denied access. */                     \
+    X(LINKED, "linked")     /* The identity was linked to the logged-in account. */           \
+    X(TAKEN, "taken")       /* The identity belongs to another account. */                    \
+    X(EXPIRED, "late")      /* The attempt expired, was used, or began in another browser. */ \
+    X(INVALID, "odd")       /* The provider's response is invalid. */                         \
+    X(SCOPE, "odd")         /* The provider rejected a scope. */                              \
+    X(STRANGER, "stranger") /* No rule admits the person. */                                  \
+    X(UNLINKED, "unlinked") /* An existing account has the person's address. */               \
+    X(DEACTIVATED, "off")   /* The account is deactivated. */
 
 enum oidc_result {
 #define X(name, code) OIDC_##name,
@@ -45,7 +47,9 @@ struct oidc_person {
     bool has_session;                    /* The token has a sid claim. */
     bool admin;                          /* The user is in the oidc-admins group. */
     bool guest;                          /* The user is in the oidc-guests group. */
-    bool has_groups;                     /* The provider sent a groups or roles claim. */
+    /* A rule admits the user (oidc_rule.h). Otherwise, a guest is never promoted. */
+    bool admitted;
+    bool has_groups; /* The provider sent a groups or roles claim. */
     /* The groups are unknown because the provider is down, so keep the user's current role. */
     bool keep_role;
     bool incomplete; /* The userinfo request failed, so claims may be missing. */

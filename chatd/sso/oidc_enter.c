@@ -18,7 +18,8 @@ struct oidc_role oidc_role_of(const struct front_oidc *settings, const struct oi
     return (struct oidc_role){
         .sets_admin = (settings->admins != NULL || guest) && (may_promote || !admin),
         .admin = admin,
-        .sets_guest = (settings->guests != NULL || admin) && (may_promote || guest),
+        .sets_guest =
+            (settings->guests != NULL || admin) && ((may_promote && person->admitted) || guest),
         .guest = guest};
 }
 

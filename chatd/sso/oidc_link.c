@@ -1,8 +1,10 @@
-/* chatd/sso/oidc_link.c -- POST /v1/oidc/link and /v1/oidc/unlink; see oidc_link.h. */
+/* chatd/sso/oidc_link.c -- POST /v1/oidc/link, prepare and unlink; see oidc_link.h. */
 #include "chatd/sso/oidc_link.h"
 
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/reauth.h"
+#include "chatd/accounts/reset_link.h"
+#include "chatd/accounts/route_join.h"
 #include "chatd/accounts/second_factor.h"
 #include "chatd/live/key_logins.h"
 #include "chatd/sso/oidc_lease.h"
@@ -10,11 +12,12 @@
 
 enum { LINK_MS = 10 * 60 * 1000 }; /* How long the user has to log in at the provider. */
 
-static int route_link(struct rpc *rpc)
+/* Send the browser off with a secret that links `user`, and commit `txn` with the secret's hash. If
+ * `browser` is not empty, that session must last until the link is made. */
+static int begin_link(struct rpc *rpc, struct db_txn *txn, struct slice user, struct slice browser)
 {
-    struct db_txn *txn = browser_txn(rpc);
     struct slice logins;
-    int err = db_list(rpc->task, rpc->user_stream, slice_str(LOGIN_OIDC), 1, &logins);
+    int err = db_list(rpc->task, txn->txn.stream, slice_str(LOGIN_OIDC), 1, &logins);
     if (err != 0) return err;
     if (logins.len > 0)
         return rpc_fail(rpc, FAULT_TAKEN, "a single sign-on account is already linked");
@@ -23,14 +26,72 @@ static int route_link(struct rpc *rpc)
     struct slice secret = account_secret(rpc->task);
     buf_u64(value, (uint64_t)(env_wall_ms(rpc->task->env) + LINK_MS));
     buf_slice(value, account_key(rpc->task, "", secret));
-    buf_slice(value, rpc->browser);
+    if (browser.len > 0) buf_slice(value, browser);
     db_set(txn, slice_str(USER_LINKING), buf_bytes(value));
     err = account_commit(txn);
-    if (err != 0) return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_AUTH, WHY_NOT_LOGGED_IN) : err;
+    if (err != 0) return err;
     buf_append(cookie, secret);
-    buf_append(cookie, rpc->user);
+    buf_append(cookie, user);
     request_trip(rpc->request, buf_bytes(cookie));
     return 0;
+}
+
+static int route_link(struct rpc *rpc)
+{
+    int err = begin_link(rpc, browser_txn(rpc), rpc->user, rpc->browser);
+    return err == ERR_NOT_FOUND ? rpc_fail(rpc, FAULT_AUTH, WHY_NOT_LOGGED_IN) : err;
+}
+
+static int link_by_email(struct rpc *rpc, struct slice code)
+{
+    struct reset_link link = {.kind = RESET_LINKING};
+    struct db_txn *txn;
+    const char *how;
+    int err = reset_link_redeem(rpc->task, code, &link, &txn);
+    if (err == 0) err = second_factor_verify(rpc, txn, arg_text(rpc->args, "otp"), &how);
+    if (err == 0) err = begin_link(rpc, txn, link.user, slice_str(""));
+    return err == ERR_NOT_FOUND ? rpc_refuse(rpc, (struct fault){.kind = FAULT_RESET}) : err;
+}
+
+/* The codes arrive in a POST, so that they stay out of URLs and the logs of proxies. */
+static int route_prepare(struct rpc *rpc)
+{
+    struct slice link = arg_text(rpc->args, "link"), code = arg_text(rpc->args, "invitation");
+    struct found_invite found;
+    if ((link.len > 0) == (code.len > 0))
+        return rpc_bad_field(rpc, "link", "or invitation must be given, but not both");
+    if (link.len > 0) return link_by_email(rpc, link);
+    int err = join_read_invitation(rpc, code, &found, &(struct account){0});
+    if (err != 0)
+        return err == ERR_NOT_FOUND ? rpc_refuse(rpc, (struct fault){.kind = FAULT_INVITE}) : err;
+    struct buf *cookie = task_secret_buf(rpc->task);
+    buf_append(cookie, account_secret(rpc->task));
+    buf_str(cookie, OIDC_INVITED);
+    buf_append(cookie, code);
+    request_trip(rpc->request, buf_bytes(cookie));
+    return 0;
+}
+
+int oidc_link_commit(struct rpc *rpc, struct db_txn *txn, const struct account *account)
+{
+    struct task *task = rpc->task;
+    /* Reserve the login. If a later step fails, the reservation expires by itself (login.h). */
+    int err = login_claim(task, slice_str(""), account->login_stream, account->user);
+    if (err != 0) return err;
+
+    /* Leave the email address out of the audit event, which is kept after the user is erased. */
+    struct audit_event act = {.by = account->user, .what = slice_str("oidc.link")};
+    struct audit *audit;
+    db_set(txn, account->login_stream, account->login);
+    err = account_audit(task, rpc->address, act, &audit);
+    if (err == 0) err = account_commit(txn);
+    audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
+    if (err != ERR_NOT_FOUND) return err;
+    /* Keep the reservation if a concurrent login has made the same link. */
+    struct item_view linked;
+    if (db_get(task, txn->txn.stream, account->login_stream, &linked) == 0 && linked.version == 0)
+        login_release(task, account->login_stream, account->user);
+    return err;
 }
 
 int oidc_link_finish(struct rpc *rpc, const struct account *account, struct slice secret)
@@ -45,26 +106,13 @@ int oidc_link_finish(struct rpc *rpc, const struct account *account, struct slic
     if (!slice_equal(read_slice(&value, SECRET_HASH_BYTES), account_key(task, "", secret)) ||
         until_ms < env_wall_ms(task->env))
         return ERR_NOT_FOUND;
-    /* The user must still be logged in with the browser session that started linking. Version 0.3
-     * did not record that session. */
+    /* If a browser session started linking, it must still be logged in. */
     if (reader_left(&value) > 0)
         db_if_present(txn, db_name(task, USER_BROWSER, read_slice(&value, AUTH_MARK_BYTES)));
-    /* Reserve the login. If a later step fails, the reservation expires by itself (login.h). */
-    err = login_claim(task, slice_str(""), account->login_stream, account->user);
-    if (err != 0) return err;
-
-    /* Leave the email address out of the audit event, which is kept after the user is erased. */
-    struct audit_event act = {.by = account->user, .what = slice_str("oidc.link")};
-    struct audit *audit;
     db_if_version(txn, slice_str(USER_LINKING), item.version);
     db_if_absent(txn, slice_str(USER_OFF));
     db_drop(txn, slice_str(USER_LINKING));
-    db_set(txn, account->login_stream, account->login);
-    err = account_audit(task, rpc->address, act, &audit);
-    if (err == 0) err = account_commit(txn);
-    if (err == ERR_NOT_FOUND) login_release(task, account->login_stream, account->user);
-    audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
-    return err;
+    return oidc_link_commit(rpc, txn, account);
 }
 
 /* Ensure that the user can still log in after unlinking. If the user has no password, make `txn`
@@ -102,6 +150,7 @@ static int route_unlink(struct rpc *rpc)
         err = second_factor_check_removal(rpc, txn, slice_str(""),
                                           "add a passkey or set up an authenticator app");
     if (err == 0) err = rpc_audit(rpc, slice_str(""), slice_str(""));
+    if (err == 0) err = login_index_email(rpc->task, rpc->user, slice_str(""));
     const struct browser_filter others = {.except = rpc->browser,
                                           .via = slice_str(BROWSER_VIA_ANY),
                                           .recheck = true,
@@ -126,6 +175,13 @@ const struct op_row OIDC_LINK_ROUTES[] = {
      .run = route_link,
      .precheck = require_provider,
      .fields = FIELDS(OLD_PASSWORD_FIELD)},
+    {.name = "/v1/oidc/prepare",
+     .guards = GUARD_PUBLIC,
+     .run = route_prepare,
+     .precheck = require_provider,
+     .fields = FIELDS(OPTIONAL("link", STRING, "an emailed linking code", .max = COOKIE_BYTES_MAX),
+                      OPTIONAL("invitation", STRING, "an invitation's code", .max = SECRET_BYTES),
+                      OTP_FIELD)},
     {.name = "/v1/oidc/unlink",
      .guards = GUARD_AUDIT,
      .reauth = &REAUTH_PASSWORD,

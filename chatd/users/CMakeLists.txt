@@ -1,5 +1,6 @@
 target_sources(parley_chat PRIVATE
   op_block.c
+  op_direct.c
   op_emoji.c
   op_org.c
   op_photo.c

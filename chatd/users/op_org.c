@@ -5,7 +5,7 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/level.h"
 
-static int reply_org(struct rpc *rpc, bool with_channels)
+static int reply_org(struct rpc *rpc, bool is_member)
 {
     struct buf *out = rpc->reply;
     struct org_profile org;
@@ -15,9 +15,10 @@ static int reply_org(struct rpc *rpc, bool with_channels)
     if (org.logo.len > 0) out_key_string(out, "logo", org.logo);
     if (org.emoji.len > 0) out_key_string(out, "emoji", org.emoji);
     if (org.meeting_link.len > 0) out_key_string(out, "meeting_link", org.meeting_link);
+    if (is_member && org.domains.len > 0) out_key_string(out, "domains", org.domains);
     out_key(out, "channels");
     out_array(out);
-    for (unsigned i = 0; with_channels && i < org.channels_count; i++)
+    for (unsigned i = 0; is_member && i < org.channels_count; i++)
         out_string(out, org.channels[i]);
     out_array_end(out);
     if (org.sample_ms != 0) out_key_bool(out, "sample", true);
@@ -46,13 +47,16 @@ static int read_change(struct rpc *rpc, struct org_change *change)
                                   .has_logo = arg_given(rpc->args, "logo"),
                                   .has_channels = arg_given(rpc->args, "channels"),
                                   .has_meeting_link = arg_given(rpc->args, "meeting_link"),
+                                  .has_domains = arg_given(rpc->args, "domains"),
                                   .name = arg_text(rpc->args, "name"),
                                   .meeting_link = arg_text(rpc->args, "meeting_link")};
     if (!change->has_name && !change->has_logo && !change->has_channels &&
-        !change->has_meeting_link)
+        !change->has_meeting_link && !change->has_domains)
         return rpc_bad_field(rpc, "name", "or another field must be given");
     if (change->meeting_link.len > 0 && !meeting_link_valid(change->meeting_link))
         return rpc_bad_field(rpc, "meeting_link", "must be " MEETING_LINK_FORMAT);
+    if (!org_domains_parse(rpc->task, arg_text(rpc->args, "domains"), &change->domains))
+        return rpc_bad_field(rpc, "domains", "must be " ORG_DOMAINS_FORMAT);
     if (!photo_decode(rpc->task, arg_text(rpc->args, "logo"), &change->logo))
         return rpc_bad_field(rpc, "logo", "must be " PHOTO_FORMATS ", in base64");
     if (change->has_channels && !read_channels(arg_value(rpc->args, "channels"), change))
@@ -82,6 +86,7 @@ static const struct field ORG_FIELDS[] = {
     MAYBE("logo", "string", "the URL path of its logo"),
     MAYBE("emoji", "string", "the version of its custom emoji, if it has any"),
     MAYBE("meeting_link", "string", "the template for [meeting links](PROTOCOL.md#meeting-links)"),
+    MAYBE("domains", "string", "its email domains, separated by commas; a guest gets none"),
     ALWAYS("channels", "chat[]", "the groups that new members join; a guest gets none"),
     MAYBE("sample", "bool", "`true` if `parley dev --demo` filled the cluster with sample data"),
     ALWAYS("undo_days", "int",
@@ -93,8 +98,8 @@ const struct op_row ORG_OPS[] = {
     {.name = "org.set",
      .run = op_org_set,
      .flags = OP_ORG_ADMIN,
-     .does = "Changes the organization's name, logo, default channels or meeting link, and returns "
-             "the result. "
+     .does = "Changes the organization's name, logo, email domains, default channels or meeting "
+             "link, and returns the result. "
              "At least one field must be given, and an empty value clears a field. Only for "
              "administrators of the organization.",
      .fields = FIELDS(
@@ -103,6 +108,7 @@ const struct op_row ORG_OPS[] = {
          OPTIONAL("channels", CUSTOM("chat[]"),
                   "the open groups that new members join. Existing members are not added",
                   .max = ORG_CHANNELS_MAX),
+         OPTIONAL("domains", STRING, ORG_DOMAINS_FORMAT, .max = ORG_DOMAINS_BYTES_MAX),
          OPTIONAL("meeting_link", STRING, MEETING_LINK_FORMAT, .max = MEETING_LINK_BYTES_MAX)),
      .answers = ORG_FIELDS,
      .example = "{\"name\":\"Acme\",\"channels\":[]}",

@@ -2,6 +2,8 @@
  *
  * A name is only for display, and need not be unique. Every user may read every profile, unless the
  * organization restricts visibility (chatd/live/visibility.h). */
+#include "chatd/accounts/address.h"
+#include "chatd/accounts/email.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/timers.h"
 #include "chatd/live/visibility.h"
@@ -42,8 +44,21 @@ static void write_profile(struct rpc *rpc, struct slice user, struct slice rows)
     }
 }
 
+static int write_address(struct rpc *rpc, struct slice user)
+{
+    struct slice rows = {0};
+    bool visible;
+    int err = address_is_visible(rpc->task, rpc->user, &visible);
+    if (err == 0 && visible)
+        err = db_list(rpc->task, KEY(USER_STREAM, user), slice_str(LOGIN_STREAMS), LOGIN_ROWS_MAX,
+                      &rows);
+    struct slice address = email_address(rows);
+    if (address.len > 0) out_key_string(rpc->reply, "email", address);
+    return err;
+}
+
 /* Write a user's profile to the response. An unknown user gets an empty profile. */
-static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank)
+static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank, bool with_address)
 {
     struct permit *permit = task_alloc(rpc->task, sizeof(*permit));
     int err = with_rank || id_is_bot(user) ? permit_await(rpc->task, permit, rpc->worker, user) : 0;
@@ -77,29 +92,29 @@ static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank)
     if (login.len > 0 && slice_equal(user, rpc->user))
         out_key_raw(rpc->reply, "login_changed", login);
     if (permit->refusal == REFUSAL_SUSPENDED) out_key_bool(rpc->reply, "suspended", true);
-    return 0;
+    return with_address && !deactivated ? write_address(rpc, user) : 0;
 }
 
 static int op_me_get(struct rpc *rpc)
 {
-    return reply_profile(rpc, rpc->user, true);
+    return reply_profile(rpc, rpc->user, true, false);
 }
 
-static int reply_visible_profile(struct rpc *rpc, struct slice user)
+static int reply_visible_profile(struct rpc *rpc, struct slice user, bool with_address)
 {
     bool visible = visibility_unrestricted(rpc_session(rpc));
     int err = visible ? 0
                       : visibility_check(rpc->task, rpc->worker, rpc->user, &user, 1, VISIBLE_EVER,
                                          &visible);
     if (err != 0) return err;
-    if (visible) return reply_profile(rpc, user, false);
+    if (visible) return reply_profile(rpc, user, false, with_address);
     write_profile(rpc, user, slice_str("")); /* Respond as if the user did not exist. */
     return 0;
 }
 
 static int op_user_get(struct rpc *rpc)
 {
-    return reply_visible_profile(rpc, arg_text(rpc->args, "user"));
+    return reply_visible_profile(rpc, arg_text(rpc->args, "user"), arg_flag(rpc->args, "email"));
 }
 
 static int op_user_batch(struct rpc *rpc)
@@ -111,7 +126,8 @@ static int op_user_batch(struct rpc *rpc)
     out_array(rpc->reply);
     for (size_t i = 0; i < count; i++) {
         out_object(rpc->reply);
-        int err = rpc_session(rpc) != NULL ? reply_visible_profile(rpc, users[i]) : ERR_CANCELED;
+        int err =
+            rpc_session(rpc) != NULL ? reply_visible_profile(rpc, users[i], false) : ERR_CANCELED;
         if (err != 0) return err;
         out_object_end(rpc->reply);
         if (rpc->reply->len > BATCH_BYTES || env_now_ms(rpc->task->env) > until_ms) break;
@@ -159,6 +175,7 @@ static const struct field PROFILE_FIELDS[] = {
     ALWAYS("u", "user", "the user"),
     MAYBE("name", "string", "the user's display name, which does not have to be unique"),
     MAYBE("title", "string", "their job title"),
+    MAYBE("email", "string", "their verified email address, if `user.get` asks for it"),
     MAYBE("photo", "string", "the URL path of the profile photo that they uploaded"),
     MAYBE("avatar", "string",
           "the URL of a profile photo on another server. Prefer `photo`, and load this one "
@@ -217,7 +234,10 @@ const struct op_row PROFILE_OPS[] = {
      .does = "Returns a user's profile. The response has only `u` and a `ver` of 0 if the user "
              "does not exist or is not visible to the caller. To see whether a user who shares a "
              "chat with the caller is online, use `pres.watch`.",
-     .fields = FIELDS(REQUIRED("user", USER, "the user")),
+     .fields = FIELDS(REQUIRED("user", USER, "the user"),
+                      OPTIONAL("email", BOOL,
+                               "`true`: add their email address, if the caller may [see "
+                               "it](PROTOCOL.md#email-addresses)")),
      .answers = PROFILE_FIELDS,
      .example = "{\"user\":\"alice\"}",
      .answer = "{\"u\":\"alice\",\"name\":\"Alice Liddell\","

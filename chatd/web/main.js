@@ -156,14 +156,14 @@ async function main() {
     const chat = link?.user ? await enterLink(link) : null;
     if (link?.user) login.answerInvitation();
     const loginPage = login.user === null && !link ? loadLoginPage() : null; // Beside the next request.
-    if (login.user === null && !link?.tok && (!login.left || link?.signin === 'in')) {
+    if (login.user === null && !link?.tok && (!login.left || link?.signin === 'in' || link?.signin === 'linked')) {
         const user = await userOfCookie(login);
         if (user !== null) login.enter(user, '');
     }
     if (login.invitation !== null && (await comeIn())) return;
     if (login.reset !== null && (await comeBack(login.reset))) return;
     if (login.qr !== null && (await comeByQr(login.qr))) return;
-    if (login.user === null) {
+    if (login.user === null || link?.linking) {
         const page = await (loginPage ?? loadLoginPage());
         if (page) await page.showLogin(link, login.organization, enterAs);
         else document.body.append(h('p.said', { id: 'start' }, t('Parley could not be loaded. Try again in a minute.')));

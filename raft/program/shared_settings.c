@@ -34,6 +34,7 @@ const struct shared_setting SHARED_SETTINGS[] = {
     {"oidc", .flags = SHARED_CHATD},
     {"oidc-client", .flags = SHARED_CHATD | SHARED_CREDENTIAL, .parent = "oidc"},
     {"oidc-secret", .flags = SHARED_CHATD | SECRET, .parent = "oidc"},
+    {"oidc-users", .flags = SHARED_CHATD, .parent = "oidc"},
     {"oidc-admins", .flags = SHARED_CHATD, .parent = "oidc"},
     {"oidc-guests", .flags = SHARED_CHATD, .parent = "oidc"},
     {"oidc-days", .flags = SHARED_CHATD, .parent = "oidc"},

@@ -36,7 +36,16 @@ const cluster = await Cluster.start({ nodes: 3, partitions: 16 });
 const provider = await IdentityProvider.start([cluster.url(1), cluster.url(1)]);
 provider.renew('first', { refresh: true, adapter: Store });
 const options = [
-    ...['--oidc', provider.issuer, '--oidc-client', provider.client, '--oidc-admins', 'admins'],
+    ...[
+        '--oidc',
+        provider.issuer,
+        '--oidc-client',
+        provider.client,
+        '--oidc-users',
+        'everyone',
+        '--oidc-admins',
+        'admins',
+    ],
     ...['--oidc-secret', await cluster.file('oidc.secret', provider.secret)],
 ];
 

@@ -811,6 +811,13 @@ const ROUTES = {
             f.repeat(64, () => f.user.fetch('POST', '/v1/oidc/logout', `logout_token=${WRONG}`)),
     },
     '/v1/oidc/link': posted('oidc/link', { old: PASSWORD }, { ...account, login: 'linking' }),
+    '/v1/oidc/prepare': {
+        expect: '410',
+        run: (f) =>
+            f.repeat(64, () =>
+                f.user.fetch('POST', '/v1/oidc/prepare', JSON.stringify({ invitation: WRONG })),
+            ),
+    },
     '/v1/oidc/unlink': posted('oidc/unlink', { old: PASSWORD }, { ...account, login: 'unlinking' }),
     // This comes after the others, since it leaves the provider with requests that hang.
     '/v1/oidc/back': {

@@ -23,6 +23,7 @@ const VALUES = {
     avatar: (size) => text(size, 'https://localhost/'),
     endpoint: (size, _, site) => text(size, site),
     meeting_link: (size) => text(size, 'https://localhost/{room}'),
+    domains: (size) => text(size, 'a.test,'.repeat(140)),
     site: (size) => text(size, 'https://'),
     to: (size) => padded(size, { u: 'bob' }),
     mime: (size) => text(size, 'text/plain; a='),

@@ -42,7 +42,7 @@ export class Deployment {
         const secret = await this.cluster.file('provider.secret', this.provider.secret);
         this.options = [
             ...['--oidc', this.provider.issuer, '--oidc-client', this.provider.client],
-            ...['--oidc-secret', secret, '--oidc-days', '1'],
+            ...['--oidc-secret', secret, '--oidc-days', '1', '--oidc-users', 'everyone'],
             ...['--mail', `smtp://127.0.0.1:${this.receivers.mailbox.port}`],
             ...['--mail-from', 'chat@example.org', '--digest-after', '1'],
             ...['--health-messages', 'off'], // They would arrive in the middle of any step.

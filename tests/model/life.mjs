@@ -336,7 +336,7 @@ export class Life {
         t.deployment.receivers.mailboxes.set(`${user.name}@example.org`, mailbox);
         const { result } = await visitProvider(t, user.name, cookies);
         expectEqual(result, '#signin=linked', 'linking fails', user.id);
-        t.auditLog.expect({ what: 'oidc.link', by: user.id });
+        t.auditLog.expect({ what: 'oidc.link', by: user.id }, ...loginOf(user));
         this.#subject = user.name;
     }
 

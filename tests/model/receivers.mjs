@@ -17,6 +17,7 @@ export class Receivers {
     #endpoints = new Map(); // By path: {recipient, respond(body, reply)}.
     #held = null; // During an outage: the functions that fail the waiting requests.
     #failed = new Map(); // By delivery: the last step before its last failure.
+    #joining = new Map(); // By address: takes the first email after a sign-up.
     #timer;
     mailboxes = new Map(); // By address: {user, entitled(), mails}.
     restarted = 0; // The last step before which both front-ends were stopped.
@@ -91,10 +92,18 @@ export class Receivers {
         });
     }
 
+    /* Resolves when a sign-up's confirmation email arrives, which may be before its response. */
+    firstMailTo(address) {
+        const { promise, resolve } = Promise.withResolvers();
+        this.#joining.set(address, () => (resolve(), this.#joining.delete(address)));
+        return promise;
+    }
+
     #takeMail() {
         const { to, text: encoded } = this.mailbox.mails.pop();
         const isQuoted = encoded.includes('Content-Transfer-Encoding: quoted-printable');
         const text = isQuoted ? encoded.replaceAll('=\r\n', '').replaceAll('=3D', '=') : encoded;
+        if (this.#joining.get(to)?.()) return;
         const recipient = this.mailboxes.get(to);
         recipient.mails.push(text);
         const { user } = recipient;

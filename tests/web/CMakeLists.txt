@@ -149,7 +149,7 @@ endforeach()
 # No C test covers every push service or the OIDC flow, so these run under ASan and UBSan.
 web_tests(browser sanitized auth/oidc notifications/push notifications/push_mail)
 web_tests(process sanitized files/tus notifications/push_apps notifications/push_failover)
-web_tests(process sanitized auth/identity)
+web_tests(process sanitized auth/admission auth/identity)
 web_tests(process release auth/oidc_sync)
 web_tests(process release notifications/push_large)
 web_test(web_slow_phone_test browser app/slow_phone release)

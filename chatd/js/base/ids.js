@@ -81,6 +81,7 @@ function codeIn(text) {
 
 /* What a link's fragment says: {tok, user, chat}, {join} of an invitation, {reset} of a link that
  * sets a password, {confirm} of one that confirms a mail address, {qr} of a QR code,
+ * {linking} of one that links a company login,
  * {place} of one to a message, or {signin}: how it went at the company's identity provider; null when it holds
  * none of them. */
 export function readFragment(hash) {
@@ -93,6 +94,8 @@ export function readFragment(hash) {
     if (reset) return { reset };
     const confirm = codeIn(fields.get('confirm'));
     if (confirm) return { confirm };
+    const linking = codeIn(fields.get('link'));
+    if (linking) return { linking };
     const qr = codeIn(fields.get('qr'));
     if (qr) return { qr };
     if (signin) return { signin };

@@ -11,6 +11,7 @@ export class Organization {
         this.logo = ''; // A URL path.
         this.emoji = ''; // The version of the custom emoji, if there are any.
         this.meetingLink = ''; // The template for links to a meeting service, with {room} in it.
+        this.domains = ''; // The company's email domains, separated by commas.
         this.sample = false; // The cluster has the sample data of `parley dev --demo`.
         /** @type {string[]} The groups that new members join. */
         this.channels = [];
@@ -28,7 +29,7 @@ export class Organization {
 
     /**
      * Changes the given fields. `logo` is a small PNG, JPEG or WebP image in base64.
-     * @param {{name?: string, logo?: string, channels?: string[], meeting_link?: string}} fields
+     * @param {{name?: string, logo?: string, domains?: string, channels?: string[], meeting_link?: string}} fields
      */
     async set(fields) {
         this.learn(await this.client.session.request('org.set', fields));
@@ -44,14 +45,15 @@ export class Organization {
 
     /** @param {string} emoji - the new version, from a push */
     emojiChanged(emoji) {
-        const { name, logo, sample, channels, meetingLink } = this;
-        this.learn({ name, logo, sample, channels, emoji, meeting_link: meetingLink });
+        const { name, logo, sample, channels, domains, meetingLink } = this;
+        this.learn({ name, logo, sample, channels, domains, emoji, meeting_link: meetingLink });
     }
 
     /** @param {Record<string, any>} profile */
-    take({ name, logo, sample, channels, emoji = '', meeting_link = '' }) {
+    take({ name, logo, sample, channels, domains = '', emoji = '', meeting_link = '' }) {
         this.name = oneLine(name);
         this.logo = photoPath(logo);
+        this.domains = String(domains);
         this.emoji = emoji;
         this.meetingLink = String(meeting_link);
         this.sample = sample === true;

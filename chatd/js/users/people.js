@@ -107,6 +107,16 @@ export class People {
         if (Date.now() - this.of(user).at > FRESH_MS) this.want(user);
     }
 
+    /**
+     * Returns the user's verified email address, or '' if it is hidden or unknown. It is not cached,
+     * because the organization can hide addresses at any time.
+     * @param {string} user
+     */
+    async email(user) {
+        const request = this.client.session.request(OP, { user, email: true });
+        return oneLine((await request.catch(() => null))?.email);
+    }
+
     /** The server told the version of somebody's profile. @param {string} user @param {number} ver */
     heard(user, ver) {
         const known = this.known.get(user);

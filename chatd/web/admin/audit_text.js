@@ -158,6 +158,7 @@ const WORDS = new Map([
     ['org.encrypt', ({ how }) => t('Set end-to-end encryption: {how}', { how })],
     ['keys.secret', () => t('Changed their recovery key or an encryption passkey')],
     ['keys.identity', () => t('Reset their encryption keys')],
+    ['org.addresses', ({ how }) => `${t('Email addresses')}: ${how}`],
     ['org.notify', ({ how }) => t('Set default notifications: {how}', { how })],
     ['org.notices', ({ how }) => t('Set notification content: {how}', { how })],
     ['namespace.create', ({ on }) => t('Created the namespace {on}', { on })],

@@ -1,4 +1,4 @@
-/* console_organization.js -- the dialog for the organization's name, logo and default channels. */
+/* console_organization.js -- the dialog for the organization's name, logo, domains and default channels. */
 
 import { busy, checkBytes, html, live, NAME_BYTES_MAX, nothing, Pager } from './console_kit.js';
 import { photoPicker, portrait, render, repeat, searchBox } from './console_kit.js';
@@ -37,6 +37,7 @@ class OrganizationForm {
         this.close = close;
         this.name = client.org.name;
         this.meetingLink = client.org.meetingLink;
+        this.domains = client.org.domains;
         this.chosen = new Set(defaults.map(({ c }) => c));
         this.pinned = defaults; // These are listed first, whatever the search finds.
         /** @type {import('../ui/pager.js').Pager<Channel>} */
@@ -70,11 +71,28 @@ class OrganizationForm {
                 <span>${t('Organization name')}</span>
                 <input name="name" value=${this.name} @input=${checkBytes(NAME_BYTES_MAX)} />
             </label>
-            ${this.channels()} ${this.meetingField()}
+            ${this.domainsField()} ${this.channels()} ${this.meetingField()}
             <p class="why" role="alert">${this.error}</p>
             <div class="buttons"><button class="primary" type="submit">${t('Save')}</button></div>
         </form>`;
         render(form, this.root);
+    }
+
+    domainsField() {
+        const help = t(
+            'People with a verified address in these domains can join by single sign-on, and get their imported account at their first company login.',
+        );
+        return html`<label class="field">
+                <span>${t('Email domains')}</span>
+                <input
+                    name="domains"
+                    dir="ltr"
+                    maxlength="1024"
+                    placeholder="example.org, example.com"
+                    value=${this.domains}
+                />
+            </label>
+            <p class="quiet-text">${help}</p>`;
     }
 
     meetingField() {
@@ -159,7 +177,11 @@ class OrganizationForm {
         const form = /** @type {HTMLFormElement} */ (event.target);
         const name = String(new FormData(form).get('name')).trim();
         const link = String(new FormData(form).get('meeting') ?? this.meetingLink).trim();
-        const changed = link === this.meetingLink ? {} : { meeting_link: link };
+        const domains = String(new FormData(form).get('domains')).trim();
+        const changed = {
+            ...(link !== this.meetingLink && { meeting_link: link }),
+            ...(domains !== this.domains && { domains }),
+        };
         const save = async () => {
             await this.client.org.set({ name, channels: [...this.chosen], ...changed });
             this.close();

@@ -31,6 +31,11 @@ const settings = () => ({
         ),
         values: { all: t('Everyone'), shared: t('People in their channels') },
     },
+    addresses: {
+        label: t('Email addresses'),
+        about: t('Whether members and bots can see and look up addresses. Guests never can.'),
+        values: { members: t('Visible to members'), hidden: t('Hidden') },
+    },
     encryption: {
         label: t('End-to-end encryption'),
         about: t(

@@ -35,6 +35,7 @@ export class JoinCard {
     namesake = '';
     /** After an attempt, the user with this name may be the one that the attempt created. */
     attempted = false;
+    hasProvider = false;
 
     /**
      * @param {Invitation} invitation
@@ -46,6 +47,27 @@ export class JoinCard {
         this.secret = secret;
         this.enter = enter;
         this.draw();
+        if (!invitation.founder) this.offerSingleSignOn();
+    }
+
+    async offerSingleSignOn() {
+        /** @type {{ways: {way: string}[]} | null} */
+        const offered = await post('ways', {}).catch(() => null);
+        this.hasProvider = offered?.ways.some(({ way }) => way === 'oidc') === true;
+        if (this.hasProvider) this.draw();
+    }
+
+    /** @param {Event} event */
+    async useSingleSignOn({ currentTarget }) {
+        const go = async () => {
+            await post('oidc/prepare', { invitation: this.secret.code });
+            this.enter(null); // The tab must forget the invitation before it comes back.
+            location.assign('/v1/oidc/login?link=1');
+        };
+        await busy(/** @type {HTMLButtonElement} */ (currentTarget), go, (text) => {
+            this.error = text;
+            this.draw();
+        });
     }
 
     draw() {
@@ -54,6 +76,13 @@ export class JoinCard {
         const joining = org ? t('Join {org}', { org }) : t('Welcome to Parley');
         const submit = founder ? t('Create organization') : t('Join');
         const logIn = this.namesake ? t('Yes, log in') : t('I already have an account');
+        const singleSignOn = html`<button
+            type="button"
+            class="secondary"
+            @click=${(/** @type {Event} */ event) => this.useSingleSignOn(event)}
+        >
+            ${t('Use single sign-on')}
+        </button>`;
         this.show(
             founder ? t('Set up your organization') : joining,
             html`${sample ? html`<span class="tag">${t('Sample data')}</span>` : nothing}
@@ -67,6 +96,7 @@ export class JoinCard {
                     </button>
                     <p class="why" role="alert">${this.error}</p>
                 </form>
+                ${this.hasProvider ? singleSignOn : nothing}
                 <button
                     type="button"
                     class=${this.namesake ? 'primary' : 'secondary'}

@@ -6,14 +6,15 @@ import { html } from 'lit-html';
 import { t } from '../i18n/i18n.js';
 import { labeled } from '../ui/forms.js';
 import { post } from './api.js';
+import { finishLink, offerLink } from './link_account.js';
 import { withSecondFactor } from './otp.js';
 import { logInWithPasskey } from './passkeys.js';
-import { loginInput } from './password.js';
+import { loginInput, passwordField } from './password.js';
 import { linkForm, signInText } from './signin.js';
 import { heading, stepsCard } from './steps.js';
 import { passkeysWork } from './webauthn.js';
 
-class LoginPage {
+export class LoginPage {
     /**
      * @param {string} title
      * @param {string} text - why the user has to log in
@@ -33,18 +34,7 @@ class LoginPage {
     /** @param {string} [login] - what the user has typed before */
     start(login = '') {
         const { steps, ways } = this;
-        const fields = [
-            loginInput(login),
-            labeled(
-                t('Password'),
-                html`<input
-                    type="password"
-                    name="password"
-                    autocomplete="current-password"
-                    required
-                />`,
-            ),
-        ];
+        const fields = [loginInput(login), passwordField()];
         const sso = () => location.assign('/v1/oidc/login');
         const passkey = async () => this.enter(await logInWithPasskey());
         steps.show(html`
@@ -64,12 +54,21 @@ class LoginPage {
         `);
     }
 
+    /** @param {object} fields - of /v1/login */
+    async request(fields) {
+        this.enter((await post('login', fields)).user);
+    }
+
     /** @param {Record<string, string>} fields */
-    logIn(fields) {
+    async logIn(fields) {
         /** @param {object} more */
-        const request = async (more) =>
-            this.enter((await post('login', { ...fields, ...more })).user);
-        return withSecondFactor(this.steps, request, () => this.start(fields.login));
+        const request = (more) => this.request({ ...fields, ...more });
+        try {
+            await withSecondFactor(this.steps, request, () => this.start(fields.login));
+        } catch (/** @type {any} */ refusal) {
+            if (refusal.t !== 'UNLINKED') throw refusal;
+            offerLink(this, fields);
+        }
     }
 
     /** @param {string} title @param {string} text @param {unknown} [form] */
@@ -136,5 +135,8 @@ export async function showLogin(link, org, enter) {
         plain && ways.has('ldap')
             ? t('Log in with your company username and password.')
             : signInText(link);
-    new LoginPage(title, text, ways, enter).start();
+    const page = new LoginPage(title, text, ways, enter);
+    if (link?.linking) finishLink(page, link.linking);
+    else if (link?.signin === 'unlinked') offerLink(page);
+    else page.start();
 }

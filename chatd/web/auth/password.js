@@ -32,6 +32,12 @@ export const loginInput = (value, readonly = false, label = t('Username or email
         />`,
     );
 
+export const passwordField = () =>
+    labeled(
+        t('Password'),
+        html`<input type="password" name="password" autocomplete="current-password" required />`,
+    );
+
 export const oldPasswordField = (label = t('Your password')) =>
     labeled(
         label,

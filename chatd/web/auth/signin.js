@@ -37,10 +37,14 @@ const answers = () => ({
     linked: t('You can now also log in with single sign-on.'),
     taken: t('That single sign-on account is already linked to another user.'),
     late: t('That login attempt has expired or was already used. Log in again.'),
+    stranger: t(
+        'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.',
+    ),
+    unlinked: t('Ask an administrator to link your existing account to your company login.'),
     off: t('Your account has been deactivated. Contact your administrator.'),
 });
 
-/** @param {{tok?: string, confirm?: string, signin?: string} | null} link */
+/** @param {{tok?: string, confirm?: string, linking?: string, signin?: string} | null} link */
 export function signInText(link) {
     if (link?.tok) return t('The link you opened is invalid. Ask for a new one.');
     if (link?.confirm) return t('Log in to confirm your email address.');
@@ -145,7 +149,7 @@ export function linkForm(steps) {
         const text = fields.link.trim();
         const hash = text.includes('#') ? text.slice(text.indexOf('#')) : `#token=${text}`;
         const link = readFragment(hash);
-        if (!link?.user && !link?.join && !link?.reset && !link?.qr) throw { msg: t('That is not a Parley link.') };
+        if (!link?.user && !link?.join && !link?.reset && !link?.qr && !link?.linking) throw { msg: t('That is not a Parley link.') };
         history.replaceState(history.state, '', hash); // The open chat stays open.
         location.reload();
     });

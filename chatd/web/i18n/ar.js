@@ -154,11 +154,15 @@ export default {
     'Do not disturb ends': 'انتهاء عدم الإزعاج',
     'Don’t clear': 'عدم المسح',
     'Due': 'حان موعده',
+    'Email addresses': 'عناوين البريد الإلكتروني',
+    'Email domains': 'نطاقات البريد الإلكتروني',
+    'Email me a link instead': 'إرسال رابط بالبريد الإلكتروني بدلًا من ذلك',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'صدّر مساحة عملك، وانسخ الأرشيف إلى الخادم، ثم شغّل هذا الأمر هناك. أضف --dry-run لترى أولًا ما سيُستورد.',
     'First steps': 'الخطوات الأولى',
     'From {bot}, only visible to you': 'من {bot}، ظاهر لك فقط',
     'from the command line': 'من سطر الأوامر',
+    Hidden: 'مخفية',
     'Import command': 'أمر الاستيراد',
     'Import from Slack or Mattermost': 'استيراد من Slack أو Mattermost',
     'In 1 hour': 'بعد ساعة',
@@ -172,6 +176,8 @@ export default {
     'Later': 'لاحقًا',
     'Leave unencrypted': 'ترك دون تشفير',
     'Lifted the legal hold on {on}': 'رفع الحجز القانوني عن {on}',
+    'Log in with your company login to link it to your account.':
+        'سجّل الدخول بحساب الشركة لربطه بحسابك.',
     'Log in with your company username and password.':
         'سجّل الدخول باسم المستخدم وكلمة المرور الخاصين بالشركة.',
     'Message to {chat}': 'رسالة إلى {chat}',
@@ -191,6 +197,9 @@ export default {
     'Nothing for later': 'لا شيء لوقت لاحق',
     'Nothing is scheduled': 'لا يوجد شيء مجدول',
     'Open the chat': 'فتح المحادثة',
+    'Password of your existing account': 'كلمة مرور حسابك الحالي',
+    'People with a verified address in these domains can join by single sign-on, and get their imported account at their first company login.':
+        'يمكن لمن لديه عنوان موثّق في هذه النطاقات الانضمام بتسجيل الدخول الموحّد، ويحصل على حسابه المستورد عند أول دخول بحساب الشركة.',
     'Placed a legal hold on {on}': 'فرض حجزًا قانونيًا على {on}',
     'Preview': 'معاينة',
     'Recorded which clusters this one replaces': 'سجّل العناقيد التي يحل هذا العنقود محلها',
@@ -236,13 +245,22 @@ export default {
     'The QR code has expired.': 'انتهت صلاحية رمز QR.',
     'The recovery key that was shown will not work until you confirm it.':
         'لن يعمل مفتاح الاسترداد المعروض حتى تؤكده.',
+    'This account is linked to another company login. Contact your administrator.':
+        'هذا الحساب مرتبط بحساب شركة آخر. تواصل مع المسؤول.',
     'This chat is not encrypted. {why}': 'هذه المحادثة غير مشفّرة. {why}',
     'To use encryption, finish setting up your recovery key.':
         'لاستخدام التشفير، أكمل إعداد مفتاح الاسترداد.',
     'To use encryption, unlock this device.': 'لاستخدام التشفير، افتح قفل هذا الجهاز.',
     'Turning on encryption\u2026': 'جارٍ تفعيل التشفير…',
     'Undo': 'تراجع',
+    'Visible to members': 'ظاهرة للأعضاء',
+    'Whether members and bots can see and look up addresses. Guests never can.':
+        'هل يمكن للأعضاء والبوتات رؤية العناوين والبحث بها. لا يمكن للضيوف ذلك أبدًا.',
+    'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
+        'لديك حساب هنا بالفعل. أدخل كلمة مروره لربطه بحساب الشركة. إن لم يكن حسابك، فتواصل مع المسؤول.',
     'You are not connected. Only your drafts are up to date.': 'أنت غير متصل. مسوداتك فقط محدّثة.',
+    'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
+        'ليس لديك حق الوصول إلى هذه المؤسسة. يمكن للمسؤول دعوتك، أو إضافة نطاق بريدك في الإدارة، أو قبول مجموعتك بالإعداد oidc-users.',
     'Your account was logged out everywhere. Check that you wrote this.':
         'تم تسجيل الخروج من حسابك على جميع الأجهزة. تأكد من أنك من كتب هذه الرسالة.',
     'The server was restored from a backup.': 'تمت استعادة الخادم من نسخة احتياطية.',

@@ -160,11 +160,15 @@ export default {
     'Do not disturb ends': '„Nicht stören“ endet',
     'Don’t clear': 'Nicht löschen',
     'Due': 'Fällig',
+    'Email addresses': 'E-Mail-Adressen',
+    'Email domains': 'E-Mail-Domains',
+    'Email me a link instead': 'Stattdessen Link per E-Mail senden',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exportiere deinen Workspace, kopiere das Archiv auf den Server und führe dort diesen Befehl aus. Mit --dry-run siehst du vorab, was importiert würde.',
     'First steps': 'Erste Schritte',
     'From {bot}, only visible to you': 'Von {bot}, nur für dich sichtbar',
     'from the command line': 'über die Kommandozeile',
+    Hidden: 'Verborgen',
     'Import command': 'Importbefehl',
     'Import from Slack or Mattermost': 'Aus Slack oder Mattermost importieren',
     'In 1 hour': 'In 1 Stunde',
@@ -178,6 +182,8 @@ export default {
     'Later': 'Später',
     'Leave unencrypted': 'Unverschlüsselt lassen',
     'Lifted the legal hold on {on}': 'Hat den Legal Hold für {on} aufgehoben',
+    'Log in with your company login to link it to your account.':
+        'Melde dich mit deiner Firmenanmeldung an, um sie mit deinem Konto zu verknüpfen.',
     'Log in with your company username and password.':
         'Melde dich mit deinem Firmen-Benutzernamen und -Passwort an.',
     'Message to {chat}': 'Nachricht an {chat}',
@@ -198,6 +204,9 @@ export default {
     'Nothing for later': 'Nichts für später',
     'Nothing is scheduled': 'Nichts geplant',
     'Open the chat': 'Chat öffnen',
+    'Password of your existing account': 'Passwort deines bestehenden Kontos',
+    'People with a verified address in these domains can join by single sign-on, and get their imported account at their first company login.':
+        'Personen mit einer bestätigten Adresse in diesen Domains können per SSO beitreten und erhalten bei der ersten Firmenanmeldung ihr importiertes Konto.',
     'Placed a legal hold on {on}': 'Hat {on} unter Legal Hold gestellt',
     'Preview': 'Vorschau',
     'Recorded which clusters this one replaces': 'Hat festgehalten, welche Cluster dieser ersetzt',
@@ -247,6 +256,8 @@ export default {
     'The recovery key that was shown will not work until you confirm it.':
         'Der angezeigte Wiederherstellungsschlüssel funktioniert erst, wenn du ihn bestätigt hast.',
     'The server is out of date': 'Der Server ist veraltet',
+    'This account is linked to another company login. Contact your administrator.':
+        'Dieses Konto ist mit einer anderen Firmenanmeldung verknüpft. Wende dich an deinen Administrator.',
     'This chat is not encrypted. {why}': 'Dieser Chat ist nicht verschlüsselt. {why}',
     'To use encryption, finish setting up your recovery key.':
         'Schließe die Einrichtung deines Wiederherstellungsschlüssels ab, um Verschlüsselung zu nutzen.',
@@ -254,8 +265,15 @@ export default {
         'Entsperre dieses Gerät, um Verschlüsselung zu nutzen.',
     'Turning on encryption\u2026': 'Verschlüsselung wird aktiviert…',
     'Undo': 'Rückgängig',
+    'Visible to members': 'Für Mitglieder sichtbar',
+    'Whether members and bots can see and look up addresses. Guests never can.':
+        'Ob Mitglieder und Bots Adressen sehen und nachschlagen können. Gäste können das nie.',
+    'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
+        'Du hast hier schon ein Konto. Gib sein Passwort ein, um es mit deiner Firmenanmeldung zu verknüpfen. Wenn es nicht deins ist, wende dich an deinen Administrator.',
     'You are not connected. Only your drafts are up to date.':
         'Du bist nicht verbunden. Nur deine Entwürfe sind aktuell.',
+    'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
+        'Du hast keinen Zugang zu dieser Organisation. Ein Administrator kann dich einladen, deine E-Mail-Domain in der Verwaltung hinzufügen oder deine Gruppe mit der Einstellung oidc-users zulassen.',
     'Your account was logged out everywhere. Check that you wrote this.':
         'Dein Konto wurde überall abgemeldet. Prüfe, ob du das geschrieben hast.',
     'The server was restored from a backup.':

@@ -158,11 +158,15 @@ export default {
     'Do not disturb ends': 'Fin de «No molestar»',
     'Don’t clear': 'No borrar',
     'Due': 'Pendiente',
+    'Email addresses': 'Direcciones de correo',
+    'Email domains': 'Dominios de correo',
+    'Email me a link instead': 'Enviarme un enlace por correo',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exporta tu espacio de trabajo, copia el archivo al servidor y ejecuta allí este comando. Añade --dry-run para ver antes qué se importaría.',
     'First steps': 'Primeros pasos',
     'From {bot}, only visible to you': 'De {bot}, solo visible para ti',
     'from the command line': 'desde la línea de comandos',
+    Hidden: 'Ocultas',
     'Import command': 'Comando de importación',
     'Import from Slack or Mattermost': 'Importar desde Slack o Mattermost',
     'In 1 hour': 'En 1 hora',
@@ -176,6 +180,8 @@ export default {
     'Later': 'Más tarde',
     'Leave unencrypted': 'Dejar sin cifrar',
     'Lifted the legal hold on {on}': 'Levantó la retención legal de {on}',
+    'Log in with your company login to link it to your account.':
+        'Inicia sesión con tus datos de la empresa para vincularlos a tu cuenta.',
     'Log in with your company username and password.':
         'Inicia sesión con tu usuario y contraseña de la empresa.',
     'Message to {chat}': 'Mensaje para {chat}',
@@ -195,6 +201,9 @@ export default {
     'Nothing for later': 'Nada para más tarde',
     'Nothing is scheduled': 'No hay nada programado',
     'Open the chat': 'Abrir el chat',
+    'Password of your existing account': 'Contraseña de tu cuenta actual',
+    'People with a verified address in these domains can join by single sign-on, and get their imported account at their first company login.':
+        'Las personas con una dirección verificada en estos dominios pueden unirse con el inicio de sesión único y reciben su cuenta importada al iniciar sesión por primera vez con sus datos de la empresa.',
     'Placed a legal hold on {on}': 'Aplicó una retención legal a {on}',
     'Preview': 'Vista previa',
     'Recorded which clusters this one replaces': 'Registró a qué clústeres reemplaza este',
@@ -242,14 +251,23 @@ export default {
     'The recovery key that was shown will not work until you confirm it.':
         'La clave de recuperación mostrada no funcionará hasta que la confirmes.',
     'The server is out of date': 'El servidor está desactualizado',
+    'This account is linked to another company login. Contact your administrator.':
+        'Esta cuenta está vinculada a otro inicio de sesión de la empresa. Contacta con tu administrador.',
     'This chat is not encrypted. {why}': 'Este chat no está cifrado. {why}',
     'To use encryption, finish setting up your recovery key.':
         'Para usar el cifrado, termina de configurar tu clave de recuperación.',
     'To use encryption, unlock this device.': 'Para usar el cifrado, desbloquea este dispositivo.',
     'Turning on encryption\u2026': 'Activando el cifrado…',
     'Undo': 'Deshacer',
+    'Visible to members': 'Visibles para los miembros',
+    'Whether members and bots can see and look up addresses. Guests never can.':
+        'Si los miembros y los bots pueden ver y buscar direcciones. Los invitados nunca pueden.',
+    'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
+        'Ya tienes una cuenta aquí. Introduce su contraseña para vincularla a tu inicio de sesión de la empresa. Si no es tuya, contacta con tu administrador.',
     'You are not connected. Only your drafts are up to date.':
         'No tienes conexión. Solo tus borradores están actualizados.',
+    'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
+        'No tienes acceso a esta organización. Un administrador puede invitarte, añadir tu dominio de correo en la administración o admitir a tu grupo con el ajuste oidc-users.',
     'Your account was logged out everywhere. Check that you wrote this.':
         'Se cerraron todas las sesiones de tu cuenta. Comprueba que lo escribiste tú.',
     'The server was restored from a backup.':

@@ -161,11 +161,15 @@ export default {
     'Do not disturb ends': 'Fin du mode Ne pas déranger',
     'Don’t clear': 'Ne pas effacer',
     'Due': 'À traiter',
+    'Email addresses': 'Adresses e-mail',
+    'Email domains': 'Domaines de messagerie',
+    'Email me a link instead': 'Recevoir plutôt un lien par e-mail',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exportez votre espace de travail, copiez l’archive sur le serveur et exécutez-y cette commande. Ajoutez --dry-run pour voir d’abord ce qui serait importé.',
     'First steps': 'Premiers pas',
     'From {bot}, only visible to you': 'De {bot}, visible uniquement par vous',
     'from the command line': 'depuis la ligne de commande',
+    Hidden: 'Masquées',
     'Import command': 'Commande d’importation',
     'Import from Slack or Mattermost': 'Importer depuis Slack ou Mattermost',
     'In 1 hour': 'Dans 1 heure',
@@ -179,6 +183,8 @@ export default {
     'Later': 'Plus tard',
     'Leave unencrypted': 'Laisser non chiffrée',
     'Lifted the legal hold on {on}': 'A levé la conservation légale de {on}',
+    'Log in with your company login to link it to your account.':
+        'Connectez-vous avec votre identifiant d’entreprise pour l’associer à votre compte.',
     'Log in with your company username and password.':
         'Connectez-vous avec votre identifiant et votre mot de passe d’entreprise.',
     'Message to {chat}': 'Message pour {chat}',
@@ -199,6 +205,9 @@ export default {
     'Nothing for later': 'Rien pour plus tard',
     'Nothing is scheduled': 'Rien n’est programmé',
     'Open the chat': 'Ouvrir la conversation',
+    'Password of your existing account': 'Mot de passe de votre compte existant',
+    'People with a verified address in these domains can join by single sign-on, and get their imported account at their first company login.':
+        'Les personnes ayant une adresse vérifiée dans ces domaines peuvent s’inscrire par authentification unique et retrouvent leur compte importé à leur première connexion d’entreprise.',
     'Placed a legal hold on {on}': 'A placé {on} sous conservation légale',
     'Preview': 'Aperçu',
     'Recorded which clusters this one replaces': 'A enregistré les clusters que celui-ci remplace',
@@ -245,6 +254,8 @@ export default {
     'The recovery key that was shown will not work until you confirm it.':
         'La clé de récupération affichée ne fonctionnera pas tant que vous ne l’aurez pas confirmée.',
     'The server is out of date': 'Le serveur n’est pas à jour',
+    'This account is linked to another company login. Contact your administrator.':
+        'Ce compte est associé à un autre identifiant d’entreprise. Contactez votre administrateur.',
     'This chat is not encrypted. {why}': 'Cette conversation n’est pas chiffrée. {why}',
     'To use encryption, finish setting up your recovery key.':
         'Pour utiliser le chiffrement, terminez la configuration de votre clé de récupération.',
@@ -252,8 +263,15 @@ export default {
         'Pour utiliser le chiffrement, déverrouillez cet appareil.',
     'Turning on encryption\u2026': 'Activation du chiffrement…',
     'Undo': 'Annuler',
+    'Visible to members': 'Visibles par les membres',
+    'Whether members and bots can see and look up addresses. Guests never can.':
+        'Indique si les membres et les bots peuvent voir et rechercher les adresses. Les invités ne le peuvent jamais.',
+    'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
+        'Vous avez déjà un compte ici. Saisissez son mot de passe pour l’associer à votre identifiant d’entreprise. Si ce n’est pas le vôtre, contactez votre administrateur.',
     'You are not connected. Only your drafts are up to date.':
         'Vous n’êtes pas connecté. Seuls vos brouillons sont à jour.',
+    'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
+        'Vous n’avez pas accès à cette organisation. Un administrateur peut vous inviter, ajouter votre domaine de messagerie dans l’administration ou admettre votre groupe avec le paramètre oidc-users.',
     'Your account was logged out everywhere. Check that you wrote this.':
         'Votre compte a été déconnecté partout. Vérifiez que ce message est bien de vous.',
     'The server was restored from a backup.':

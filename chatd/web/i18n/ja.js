@@ -157,11 +157,15 @@ export default {
     'Do not disturb ends': 'おやすみモードの終了',
     'Don’t clear': '削除しない',
     'Due': '期限です',
+    'Email addresses': 'メールアドレスの表示',
+    'Email domains': 'メールドメイン',
+    'Email me a link instead': '代わりにメールでリンクを受け取る',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'ワークスペースをエクスポートし、アーカイブをサーバーにコピーして、このコマンドを実行してください。--dry-runを付けると、インポートされる内容を事前に確認できます。',
     'First steps': 'はじめに',
     'From {bot}, only visible to you': '{bot}から（あなただけに表示）',
     'from the command line': 'コマンドラインで作成',
+    Hidden: '非表示',
     'Import command': 'インポートコマンド',
     'Import from Slack or Mattermost': 'SlackまたはMattermostからインポート',
     'In 1 hour': '1時間後',
@@ -175,6 +179,8 @@ export default {
     'Later': '後で',
     'Leave unencrypted': '暗号化しない',
     'Lifted the legal hold on {on}': '{on}のリーガルホールドを解除しました',
+    'Log in with your company login to link it to your account.':
+        '会社のログインでログインして、アカウントにリンクしてください。',
     'Log in with your company username and password.':
         '会社のユーザー名とパスワードでログインしてください。',
     'Message to {chat}': '{chat}へのメッセージ',
@@ -194,6 +200,9 @@ export default {
     'Nothing for later': '後で見る項目はありません',
     'Nothing is scheduled': '予約はありません',
     'Open the chat': 'チャットを開く',
+    'Password of your existing account': '既存のアカウントのパスワード',
+    'People with a verified address in these domains can join by single sign-on, and get their imported account at their first company login.':
+        'これらのドメインの確認済みアドレスを持つ人は、シングルサインオンで参加でき、会社のログインの初回にインポート済みのアカウントを引き継ぎます。',
     'Placed a legal hold on {on}': '{on}にリーガルホールドを設定しました',
     'Preview': 'プレビュー',
     'Recorded which clusters this one replaces':
@@ -242,6 +251,8 @@ export default {
     'The recovery key that was shown will not work until you confirm it.':
         '確認が完了するまで、表示された復元キーは使用できません。',
     'The server is out of date': 'サーバーのバージョンが古くなっています',
+    'This account is linked to another company login. Contact your administrator.':
+        'このアカウントは別の会社のログインにリンクされています。管理者に連絡してください。',
     'This chat is not encrypted. {why}': 'このチャットは暗号化されていません。{why}',
     'To use encryption, finish setting up your recovery key.':
         '暗号化を使うには、復元キーの設定を完了してください。',
@@ -249,8 +260,15 @@ export default {
         '暗号化を使うには、このデバイスのロックを解除してください。',
     'Turning on encryption\u2026': '暗号化をオンにしています…',
     'Undo': '元に戻す',
+    'Visible to members': 'メンバーに表示',
+    'Whether members and bots can see and look up addresses. Guests never can.':
+        'メンバーとボットがアドレスを表示・検索できるかどうか。ゲストはできません。',
+    'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
+        'すでにアカウントがあります。そのパスワードを入力して、会社のログインにリンクしてください。ご自身のアカウントでない場合は、管理者に連絡してください。',
     'You are not connected. Only your drafts are up to date.':
         '接続されていません。最新の状態なのは下書きのみです。',
+    'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
+        'この組織へのアクセス権がありません。管理者は、招待を送るか、管理画面でメールドメインを追加するか、設定oidc-usersでグループを許可できます。',
     'Your account was logged out everywhere. Check that you wrote this.':
         'アカウントがすべての端末でログアウトされました。自分が書いた内容か確認してください。',
     'The server was restored from a backup.': 'サーバーがバックアップから復元されました。',

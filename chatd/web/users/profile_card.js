@@ -24,11 +24,16 @@ export function showProfile(app, user, { currentTarget }) {
         for (const open of document.querySelectorAll('dialog')) open.close();
         app.go(client.direct(user));
     };
+    let email = '';
     const draw = () => {
         dialog.setAttribute('aria-label', labeledName(client, user));
-        render(card(client, user, write), dialog);
+        render(card(client, user, email, write), dialog);
     };
     client.people.look(user);
+    client.people.email(user).then((address) => {
+        email = address;
+        if (address) draw();
+    });
     draw();
     dialog.addEventListener('close', client.subscribe(draw));
     const under = /** @type {Element} */ (currentTarget).getBoundingClientRect();
@@ -43,8 +48,13 @@ export function showProfile(app, user, { currentTarget }) {
 export const profileButton = (user, name) =>
     html`<button type="button" class="opens-profile" data-user=${user}><bdi>${name}</bdi></button>`;
 
-/** @param {import('../../js/client.js').Client} client @param {string} user @param {() => void} write */
-function card(client, user, write) {
+/**
+ * @param {import('../../js/client.js').Client} client
+ * @param {string} user
+ * @param {string} email
+ * @param {() => void} write
+ */
+function card(client, user, email, write) {
     const { title, status, zone, deactivated } = client.people.of(user);
     const presence = presenceOf(client, user);
     const time = zone && timeThere(client.now(), zone);
@@ -65,6 +75,7 @@ function card(client, user, write) {
         <ul>
             ${canWrite ? fact(dot, presence.text) : nothing}${fact(glyph('smile'), status)}
             ${fact(glyph('clock'), time && t('{time} local time', { time }))}
+            ${fact(glyph('at'), email)}
         </ul>
         ${
             canWrite

@@ -90,7 +90,6 @@ async function populate() {
     await cluster.parley('command', 'add', 'deploy', '--chat', group, ...slack);
     await anna.ask('command', { c: group, name: 'deploy' });
 
-    await zoe.ask('confirm');
     const [, code] = /#confirm=(\S+)/.exec((await nextMail()).text.replace(/=\r\n|(?<==)3D/g, ''));
     await zoe.ask('confirm', { code });
     await zoe.ask('push.set', { mail: true });

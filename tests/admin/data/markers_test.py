@@ -38,7 +38,7 @@ UNTIL_ERASURE = r"push.add:.*|keys\..*|hello:ua"  # The test does not remove the
 UNTIL_SWEEP = r"me.set:.*|me.prefs:.*"
 NOT_ERASED = {
     "the audit log has it": r"(hook.new|bot.add|emoji.add|org.set):name|(webhook|command).add:(name|url)"
-                            r"|usergroup.set:handle|chat.set:title|org.set:meeting_link",
+                            r"|usergroup.set:handle|chat.set:title|org.set:(meeting_link|domains)",
 }
 NOT_EXPORTED = r"keys\.(?!upload:name).*|push.add:endpoint"  # Keys and ciphertext.
 
@@ -158,8 +158,8 @@ class Markers(unittest.TestCase):
         self.later("usergroup.delete", handle=self.mark("usergroup.set", "handle"))
         ask("emoji.add", name="*", data=IMAGE)
         self.later("emoji.remove", name=self.mark("emoji.add", "name"))
-        ask("org.set", name="*", logo=IMAGE, meeting_link="https://localhost/*/{room}")
-        self.later("org.set", name="", logo="", meeting_link="")
+        ask("org.set", name="*", logo=IMAGE, domains="*.test", meeting_link="https://localhost/*/{room}")
+        self.later("org.set", name="", logo="", domains="", meeting_link="")
         ask("invite.new", note="*")
         self.later("invite.end", id=next(one["id"] for one in ask("invites")["invites"] if one.get("note")))
 

@@ -48,7 +48,8 @@ def start_provider(cluster):
         console.log('ready', issuer, client, secret);""")
     issuer, client, secret = until(lambda: re.search(r"ready (\S+) (\S+) (.*)\n", process.out), "the provider").groups()
     (cluster.dir / "oidc.secret").write_text(secret)
-    return {"origin": FRONT, "oidc": issuer, "oidc_client": client, "oidc_secret": cluster.dir / "oidc.secret"}
+    return {"origin": FRONT, "oidc": issuer, "oidc_client": client, "oidc_secret": cluster.dir / "oidc.secret",
+            "oidc_users": "everyone"}
 
 
 def single_sign_on(name):

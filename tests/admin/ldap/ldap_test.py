@@ -512,7 +512,40 @@ class OpenLdap(LdapCase):
                 for user in anna, cara:
                     self.assertRegex(result.out, f"{user.id} .*ldap")
 
-    def test_an_existing_account_is_linked_only_by_an_operator(self):
+    def test_the_first_login_claims_or_links_the_account_with_any_of_its_addresses(self):
+        directory = self.begin("anna", "ben", "cara", "dan", "eve")
+        for name, other in ("anna", "aberg"), ("ben", "bokafor"), ("cara", "sales"), ("dan", "sales"):
+            directory.set(name, mail=[f"{name}@example.test", f"{other}@example.test"])
+        users = [{"id": f"U{name.upper()}", "name": name, "real_name": f"Old {name}",
+                  "profile": {"email": f"{name}@example.test"}} for name in ("aberg", "bokafor", "sales")]
+        cli("import", zipped("slack.zip", {"users.json": users, "channels.json": []})).ok()
+        anna, ben = (self.show(f"{name}@example.test")["user"] for name in ("aberg", "bokafor"))
+        self.assertEqual(attempt("anna"), "UNLINKED", "no domain is trusted yet")
+        cli("org", "profile", "--domains", "example.test").ok()
+        self.assertEqual([log_in("anna").id, attempt("cara")], [anna, "UNLINKED"])
+        self.ldap("link", "--by-email").want("a second address", 1, "linked 1 ", ben, "several entries")
+
+        eve = local_account("Old Eve", "eve@example.test")
+        secret = eve.do("factor")["secret"]
+        first, otp = run("oathtool", "--totp", "--base32", "--window", 1, secret).stdout.split()
+        eve.do("factor/enable", secret=secret, otp=first, old=LOCAL)
+        self.assertEqual([attempt("eve"), attempt("eve", old="wrong"), attempt("eve", "wrong", old=LOCAL),
+                          attempt("eve", link=reset_code(eve.id)), attempt("eve", old=LOCAL)],
+                         ["UNLINKED", "DENIED", "AUTH", "RESET", "OTP"])
+        self.assertEqual(Browser().do("login", login="eve", password=PASSWORD, old=LOCAL, otp=otp)["user"], eve.id)
+        self.assertEqual([eve.ask("me.get"), attempt("eve@example.test", LOCAL)], ["AUTH"] * 2)
+
+    def test_a_guest_who_is_renamed_before_the_first_login_is_a_guest(self):
+        directory = self.begin("anna", "ben", "cara")
+        directory.set("guests", member=directory.dn("ben"))
+        anna = log_in("anna")
+        directory.modify(ldif(directory.dn("ben"), changetype="modrdn", newrdn="cn=bokafor", deleteoldrdn="1"))
+        ben = log_in("ben")
+        self.assertEqual((self.sync(), self.roles(log_in("anna"), ben)), ([], ["member", "guest"]))
+        directory.set("guests", member=directory.dn("bokafor"))
+        self.assertEqual(self.roles(anna, log_in("cara")), ["member"] * 2)
+
+    def test_an_operator_links_an_existing_account(self):
         directory = self.begin("anna", "ben", "cara")
         directory.add("twin", mail="cara@example.test")
         users = [{"id": f"U{name.upper()}", "name": name, "real_name": f"Old {name}",

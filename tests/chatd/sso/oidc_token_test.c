@@ -195,6 +195,16 @@ static void profile(const char *claims, const char *admins)
     json_decref(tree);
 }
 
+Test(oidc_token, userinfo_cannot_pass_off_another_address_as_verified)
+{
+    profile("{\"email\":\"z@example.org\",\"email_verified\":true}", NULL);
+    json_t *userinfo = json_pack("{s:s}", "email", "boss@example.org");
+    oidc_claims_profile(userinfo, NULL, NULL, &person);
+    json_decref(userinfo);
+    cr_expect(person.email_is_verified);
+    cr_expect_str_eq(person.login, "z@example.org");
+}
+
 Test(oidc_token, the_profile_is_built_from_available_claims)
 {
     profile("{\"name\":\" \",\"preferred_username\":\" Zoë \",\"email\":\"z@example.org\"}", NULL);

@@ -17,7 +17,6 @@ static inline void join_with_confirmed_address(struct receiver *mailbox, const c
     cr_assert_eq(join(&response, code, name, body), 200);
     free(code);
     memcpy(cookie, response.cookie, sizeof(cookie));
-    cr_assert_eq(post_as(&response, cookie, 1, "confirm", "{}"), 200);
     code = strstr(receiver_take_email(mailbox, 60 * 1000), "#confirm=");
     cr_assert_not_null(code);
     code += strlen("#confirm=");

@@ -105,8 +105,8 @@ static void set_up(void)
     snprintf(issuer, sizeof(issuer), "http://127.0.0.1:%u", provider.port);
     dir_put(&cluster.dir, "oidc.secret", 0, slice_str("a client secret"));
     snprintf(options, sizeof(options),
-             "--oidc %s --oidc-client parley --oidc-secret %s/oidc.secret", issuer,
-             cluster.dir.path);
+             "--oidc %s --oidc-users everyone --oidc-client parley --oidc-secret %s/oidc.secret",
+             issuer, cluster.dir.path);
     cluster_kill(&cluster, "chatd", 1, SIGTERM);
     start_front(&cluster, 1, options);
     visit("/v1/oidc/login", "", "");

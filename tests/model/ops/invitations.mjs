@@ -1,4 +1,6 @@
 /* tests/model/ops/invitations.mjs -- invitations, and the accounts that they create. */
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import { chatSettles } from '../barriers.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { mayRefuse, needsOrgAdmin, needsRole, refuse } from '../rules.mjs';
@@ -6,6 +8,7 @@ import { assignLogin, signIn } from './accounts.mjs';
 import { addClient } from './connections.mjs';
 import { latestEvents } from './exports.mjs';
 
+const MAIL_MS = 2000;
 const MAX_ACCOUNTS = 7;
 
 const chooseRank = (t) =>
@@ -169,8 +172,12 @@ export default {
             const fields = { code, name, login, password, key: t.name('a-key-for-repeating-') };
             await t.request(null, 'invitation', { code }, rules);
             const audit = [{ what: 'user.join' }, ...(rank === 'admin' ? [{ what: 'login' }] : [])];
+            await t.request(null, 'oidc/prepare', { invitation: code }, rules);
+            const mailed = t.deployment.receivers.firstMailTo(login);
             const ok = await signIn(t, 'join', fields, rules, { audit });
             if (!ok) return null;
+            // A later step must not take this email for its own. A crash may have lost it.
+            await Promise.race([mailed, sleep(MAIL_MS)]);
             invitation.ended = 'used';
             const user = Object.assign(t.world.addUser('account', ok.user, name), {
                 rank,

@@ -279,6 +279,7 @@ test('who confirmed their mail address has a link for a new password sent there'
         assert.equal(to, 'ann@example.org');
         return text.match(/^http\S+#\S+/m)[0];
     };
+    assert.match(await mailed(1), /#confirm=/);
     await forget(ann, 'nobody@example.org');
     await forget(ann, 'ann@example.org'); // She has yet to confirm it.
     await ann.locator('.cover input[name=login]').fill('ann@example.org');
@@ -288,7 +289,7 @@ test('who confirmed their mail address has a link for a new password sent there'
     const settings = await ofProfile(ann, 'Login and password');
     await settings.getByRole('button', { name: 'Confirm your email address' }).click();
     await ann.getByText('confirmation link to ann@example.org').waitFor();
-    const confirmation = await mailed(1);
+    const confirmation = await mailed(2);
     const stranger = await pages.newcomer(confirmation, 390);
     await stranger.getByText('Log in to confirm').waitFor();
     await stranger.context().close();
@@ -296,7 +297,7 @@ test('who confirmed their mail address has a link for a new password sent there'
     await ann.getByText('Your email address is confirmed').waitFor();
     const phone = await pages.newcomer(page, 390);
     await forget(phone, 'Ann@Example.org');
-    await phone.goto(await mailed(2));
+    await phone.goto(await mailed(3));
     await phone.locator('input[name=password]').fill('battery staple');
     await phone.getByRole('button', { name: 'Save and log in' }).click();
     await phone.locator('.dot.online').waitFor();

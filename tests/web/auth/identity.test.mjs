@@ -23,6 +23,7 @@ async function switchProvider(options) {
     if (providers.push(provider) > 1) await cluster.stopFront(1);
     await cluster.startFront(1, [
         ...['--oidc', provider.issuer, '--oidc-client', provider.client],
+        ...['--oidc-users', 'everyone'],
         ...['--oidc-secret', await cluster.file('oidc.secret', provider.secret)],
         ...['--mail', `smtp://127.0.0.1:${mailbox.port}`, '--mail-from', 'chat@example.org'],
     ]);
@@ -87,7 +88,6 @@ after(async () => {
 
 test('a new login keeps the password and the sessions, and its user is told', async () => {
     const ann = await join('ann@example.org');
-    await ann.ask('confirm');
     await ann.ask('confirm', { code: await awaitMail('ann@example.org', /#confirm=(\S+)/) });
     const { code } = await boss.ask('user.reset', { user: ann.id });
     await boss.ask('user.login', { user: ann.id, login: ' berg@example.org ' });

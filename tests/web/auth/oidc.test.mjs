@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 
+import { until } from '../../lib/until.mjs';
 import { Mailbox } from '../lib/mailbox.mjs';
 import { Pages } from '../lib/pages.mjs';
 import { IdentityProvider } from '../lib/provider.mjs';
@@ -38,6 +39,7 @@ before(async () => {
     const general = { key: 'k', title: 'general', settings: { join: 'open' } };
     await pages.cluster.user('founder').ask('chat.new', general);
     await pages.cluster.parley('org', 'profile', '--channels', 'general');
+    await pages.cluster.parley('org', 'profile', '--domains', 'example.org');
 });
 
 after(async () => {
@@ -134,11 +136,11 @@ test('who is in the group of administrators is one', async () => {
 });
 
 /* A new browser of somebody who came by an invitation, and has a password. */
-async function invited(name) {
+async function invited(name, login = name) {
     const code = await pages.cluster.invite();
     const page = await pages.newcomer(`${pages.cluster.url(1)}healthz`, WIDTH);
     const { origin } = new URL(page.url());
-    const data = { code, name, login: name, password: 'correct horse' };
+    const data = { code, name, login, password: 'correct horse' };
     const answer = await page.request.post(`${origin}/v1/join`, { headers: { origin }, data });
     assert.equal(answer.status(), 200);
     await page.goto(origin);
@@ -211,6 +213,52 @@ test('who has an account links that of the company, unless it is another personâ
         acts.every(({ how }) => !how?.includes('moritz')),
         'the entries outlive an erasure',
     );
+});
+
+test('the login page links an account that has the address, by password or by email', async () => {
+    const ids = {};
+    for (const name of ['paul', 'rosa']) {
+        const page = await invited(name, `${name}@example.org`);
+        ids[name] = (await profile(page)).u;
+        await page.context().close();
+    }
+    const paul = await arrive('paul');
+    await paul.getByLabel('Username or email').fill('paul@example.org');
+    await paul.getByLabel('Password of your existing account').fill('correct horse');
+    await paul.getByRole('button', { name: 'Link account' }).click();
+    await online(paul);
+    const hello = await ask(paul, 'chat.direct', { to: ids.rosa });
+    await ask(paul, 'send', { c: hello.c, key: 'k', k: 'msg', b: { text: 'Hello' } });
+    await paul.context().close();
+
+    await pages.cluster.parley('user', 'set-login', ids.rosa, 'rosa@example.org', '--confirmed');
+    const rosa = await arrive('rosa');
+    await rosa.getByRole('button', { name: 'Email me a link instead' }).click();
+    await rosa.getByLabel('Email address').fill('rosa@example.org');
+    await rosa.getByRole('button', { name: 'Continue' }).click();
+    const mailed = () => mailbox.mails.at(-1)?.text.match(/#link=\S+/)?.[0];
+    await rosa.goto(pages.cluster.url(1) + (await until('the link', mailed)));
+    await rosa.getByText('to link it to your account').waitFor();
+    await companyButton(rosa).click();
+    await online(rosa);
+    await rosa.goto(`${pages.cluster.url(1)}#chat=${hello.c}`);
+    await rosa.locator('.author', { hasText: 'paul' }).last().click();
+    await rosa.locator('.profile-card').getByText('paul@example.org').waitFor();
+    await rosa.context().close();
+    for (const [name, id] of Object.entries(ids))
+        assert.equal((await (await sessionByHttp(name))('me.get')).u, id);
+});
+
+test('an invitation admits an outsider by single sign-on', async (t) => {
+    const usual = provider.claimsOf.bind(provider);
+    t.mock.method(provider, 'claimsOf', (id) => ({ ...usual(id), email: `${id}@other.test` }));
+    const sam = await arrive('sam');
+    await sam.getByText('You do not have access').waitFor();
+    await sam.goto(`${pages.cluster.url(1)}#join=${await pages.cluster.invite()}`);
+    await sam.getByLabel('Your name').waitFor();
+    await companyButton(sam).click();
+    await online(sam);
+    await sam.context().close();
 });
 
 for (const [name, logout, fields] of [
@@ -402,7 +450,7 @@ test('while userinfo is down, users log in with the roles that they had', async 
     provider.userinfoStatus = 503;
     assert.equal(await logInByHttp('boss'), 'admin');
     assert.equal(await logInByHttp('zoe'), 'member');
-    assert.equal(await logInByHttp('newcomer'), 'guest');
+    assert.equal(await logInByHttp('newcomer'), '#signin=away', 'they might have an account');
     assert.match(await frontLog(), /despite a problem.*status 503/);
     provider.userinfoStatus = 401; // A user could provoke this, so it must not preserve a role.
     assert.equal(await logInByHttp('boss'), 'guest');

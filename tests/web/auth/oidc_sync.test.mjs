@@ -19,6 +19,7 @@ let users;
 async function startFront(j, env) {
     const secret = await cluster.file('oidc.secret', provider.secret);
     const options = [
+        ...['--oidc-users', 'everyone'],
         ...['--oidc', provider.issuer, '--oidc-client', provider.client, '--oidc-secret', secret],
         ...['--oidc-admins', 'admins', '--oidc-sync-interval', 1],
     ];

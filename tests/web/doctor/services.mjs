@@ -109,6 +109,7 @@ export class Services {
             'mail-login': await this.cluster.file('mail.login', `chat:${PASSWORD}\n`),
             oidc: this.provider.issuer,
             'oidc-client': this.provider.client,
+            'oidc-users': 'everyone',
             'oidc-secret': await this.cluster.file('oidc.secret', this.provider.secret),
             turn: `${await this.cluster.file('turn.secret', TURN_SECRET)} ${this.turn.join(' ')}`,
         };

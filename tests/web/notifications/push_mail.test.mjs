@@ -60,7 +60,6 @@ async function account(name) {
 
 /* Their app shows when a message was dealt with. */
 async function subscribe(person) {
-    await person.ask('confirm');
     const [, code] = /#confirm=(\S+)/.exec((await mailTo(person)).text);
     await person.ask('confirm', { code });
     await person.ask('push.set', { mail: true });
