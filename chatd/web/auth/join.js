@@ -6,7 +6,7 @@ import { list, t } from '../i18n/i18n.js';
 import { chooseDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { post } from './api.js';
-import { canReturn } from './password.js';
+import { canReturn } from './stranded.js';
 import { askWithCard, refusedLinkCard } from './signin.js';
 
 /** @import { Client } from '../../js/client.js' */

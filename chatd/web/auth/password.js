@@ -9,6 +9,7 @@ import { form, hint, labeled } from '../ui/forms.js';
 import { showDialog } from '../ui/kit.js';
 import { checkBytes, LOGIN_BYTES_MAX } from '../ui/length_limit.js';
 import { confirmAddress } from './confirm_email.js';
+import { known } from './stranded.js';
 import { passkeysWork } from './webauthn.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -119,16 +120,6 @@ async function ask(
     return new Promise((resolve) => element.addEventListener('close', () => resolve(saved)));
 }
 
-/**
- * What I log in with, or null, told to the person, when the server does not say.
- * @param {Client} client
- */
-async function known(client) {
-    const login = await client.account.ask();
-    if (login === null) toast(t('The server is not responding. Try again in a moment.'));
-    return login;
-}
-
 /** @param {import('../../js/client.js').Client} client */
 export async function passwordDialog(
     client,
@@ -155,22 +146,12 @@ export async function passwordDialog(
     else if (saved) toast(t('Saved.'));
 }
 
-/** Whether the user can come back: who cannot is asked for a password. @param {Client} client */
-export async function canReturn(client) {
-    const login = await known(client);
-    if (!client.account.stranded) return login !== null;
+/** Resolves to whether the user has set a password. @param {Client} client */
+export function askBeforeLogout(client) {
     const text = passkeysWork()
         ? t(
               'Set a username and password first, or you will not be able to log back in. You can also close this dialog and add a passkey in Settings.',
           )
         : t('Set a username and password first, or you will not be able to log back in.');
     return ask(client, { title: t('Log out'), texts: [text], yes: t('Log out') });
-}
-
-/** For the list of chats, while there is no way back. @param {import('../../js/client.js').Client} client */
-export function passwordReminder(client) {
-    if (!client.account.stranded) return nothing;
-    return html`<button type="button" class="notice" @click=${() => passwordDialog(client)}>
-        ${t('Set a password to log in elsewhere')}
-    </button>`;
 }

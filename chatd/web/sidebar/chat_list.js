@@ -5,7 +5,7 @@ import { repeat } from 'lit-html/directives/repeat.js';
 
 import { resetNotice } from '../admin/reset_notice.js';
 import { mayInvite } from '../admin/console.js';
-import { passwordReminder } from '../auth/password.js';
+import { passwordReminder } from '../auth/stranded.js';
 import { troubleLine } from '../chat/connection_status.js';
 import { KeyNotices } from '../encryption/key_notices.js';
 import { t, tn } from '../i18n/i18n.js';
