@@ -322,8 +322,7 @@ static int loser_deactivate(const struct claim *claim, struct slice user, bool u
             db_put(txn, login_confirm(claim->login, slice_str(""), confirm));
         if (slice_starts(claim->login, LOGIN_MANAGED)) db_drop(txn, slice_str(USER_MANAGED));
     }
-    for (size_t i = 0; i < ARRAY_COUNT(off.sets); i++)
-        db_put(txn, off.sets[i]);
+    db_put(txn, off.sets[0]);
     int err = sync_commit(txn);
     return err != 0 ? err : profile_publish(claim->task, txn->txn.stream);
 }

@@ -29,8 +29,8 @@ static int revoke_access(struct task *task, struct slice user, bool password)
     struct db_txn *txn = db_txn(task, db_name(task, USER_STREAM, user));
     db_drop(txn, slice_str(USER_RANK));
     int err = user_state_commit(txn, &off);
-    if (err != 0) return err;
-    err = identity_log_out(task, (struct identity_logout){.user = user, .password = password});
+    if (err != 0 || !password) return err;
+    err = identity_log_out(task, (struct identity_logout){.user = user, .password = true});
     return err == ERR_NOT_FOUND ? 0 : err; /* ERR_NOT_FOUND means that the user was erased. */
 }
 
@@ -104,7 +104,7 @@ void restore_print_returned(const struct restore_job *job)
         "a conflicting password or passkey was removed; any other conflicting credential may be a "
         "revoked one, so correct it first\n"
         "review each account, then run `parley user activate ID`; a bot also needs `parley bot "
-        "token ID`:\n");
+        "token ID`, with --new-url for a webhook:\n");
     output_row(&table, NULL, "ID\tLOGIN\tNAME\tCONFLICTS");
     for (size_t i = 0; i < json_array_size(job->returned); i++) {
         json_t *row = json_array_get(job->returned, i);

@@ -2,17 +2,16 @@
 #include "admin/users/bot_setup.h"
 
 static const struct command_option OPTIONS[] = {
-    BOT_CHAT_OPTION("Add the bot to the channel with this id or title"), {0}};
+    BOT_CHAT_OPTION("Add the bot to the channel with this id or title"),
+    BOT_LIMIT_OPTIONS(bot_options, "all", "0"),
+    {0}};
 
 static int run(struct cli *cli)
 {
     struct bot_setup setup = {.action = "bot.add"};
     int rv = bot_setup_begin(cli, &setup);
     if (rv == 0) rv = bot_setup_finish(cli, &setup);
-    if (rv != 0) return rv;
-    const char *token = setup.bot.token.data;
-    return output_result(json_pack("{s:s, s:s}", "user", setup.bot.id.data, "token", token), "%s\n",
-                         token);
+    return rv != 0 ? rv : bot_print_token(&setup.bot);
 }
 
 const struct command COMMAND_BOT_ADD = {

@@ -1,4 +1,5 @@
 /* admin/users/bot_list.c -- parley bot list. */
+#include "admin/users/bot_setup.h"
 #include "admin/users/user_format.h"
 #include "chatd/health/facts.h"
 
@@ -16,14 +17,19 @@ static int list_page(struct cli_link *link, struct db_scan *scan, const json_t *
             memcpy(bots[count++].id, id.data, id.len);
     int err = scan->err != 0 ? scan->err : people_read(link->task, bots, count);
     for (const struct person_view *bot = bots; bot < bots + count && err == 0; bot++) {
-        char seen[CERT_DATE_BYTES];
+        char seen[CERT_DATE_BYTES], limits[BOT_LIMITS_BYTES];
         if (bot->off || bot->name == NULL) continue;
+        struct bot limited = {.id = slice_str(bot->id)};
+        err = bot_read_limits(link->task, &limited);
+        if (err != 0) break;
         json_t *json = json_pack("{s:s, s:s, s:o*}", "user", bot->id, "name", bot->name, "seen",
                                  bot->seen_ms > 0 ? json_integer(bot->seen_ms) : NULL);
         bool stopped = json_object_get(suspended, bot->id) != NULL;
         if (stopped) json_object_set(json, "suspended", json_true());
-        output_row(table, json, "%s\t%s\t%s%s", bot->name, bot->id, user_last_seen(bot, seen),
-                   stopped ? " (suspended)" : "");
+        bool has_limits = bot_describe_limits(&limited, json, limits)[0] != '\0';
+        output_row(table, json, "%s\t%s\t%s%s%s%s%s", bot->name, bot->id, user_last_seen(bot, seen),
+                   stopped ? " (suspended)" : "", has_limits ? " (token: " : "", limits,
+                   has_limits ? ")" : "");
     }
     people_free(bots, count);
     return err != 0 ? err : (int)count;

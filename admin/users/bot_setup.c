@@ -2,6 +2,7 @@
 #include "admin/users/bot_setup.h"
 
 #include "admin/cli/audit.h"
+#include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"
 #include "admin/users/display_name.h"
 #include "admin/users/people.h"
@@ -24,6 +25,57 @@ int bot_format_set(void *slack, const char *value, const char **why)
     *why = "the format must be parley or slack";
     *(bool *)slack = slice_is_nocase(slice_str(value), "slack");
     return *(bool *)slack || slice_is_nocase(slice_str(value), "parley") ? 0 : -1;
+}
+
+int bot_scope_set(void *field, const char *value, const char **why)
+{
+    struct limit_options *options = field;
+    *why = "the scope must be all or post";
+    options->has_scope = true;
+    for (options->limits.scope = 0; options->limits.scope < SCOPES; options->limits.scope++)
+        if (strcmp(value, TOKEN_SCOPE_NAMES[options->limits.scope]) == 0) return 0;
+    return -1;
+}
+
+int bot_days_set(void *field, const char *value, const char **why)
+{
+    struct limit_options *options = field;
+    uint64_t days;
+    *why = "the number of days must be from 0 to 3650";
+    if (!slice_number(slice_str(value), &days) || days > TOKEN_DAYS_MAX) return -1;
+    options->limits.days = (uint32_t)days;
+    options->has_days = true;
+    return 0;
+}
+
+int bot_apply_limits(const struct cli *cli, const struct limit_options *options, struct bot *bot)
+{
+    if (options->has_scope) bot->limits.scope = options->limits.scope;
+    if (options->has_days) bot->limits.days = options->limits.days;
+    if (token_limits_supported(cli->link->task, bot->limits)) return 0;
+    return cli_fail(EXIT_FAILED, WHY_NO_TOKEN_LIMITS "; see `parley cluster upgrade`");
+}
+
+const char *bot_describe_limits(const struct bot *bot, json_t *json, char out[BOT_LIMITS_BYTES])
+{
+    char date[DATE_TEXT_BYTES];
+    bool posts = bot->limits.scope == SCOPE_POST, expires = bot->until_ms != 0;
+    if (posts) json_object_set_new(json, "scope", json_string(TOKEN_SCOPE_NAMES[SCOPE_POST]));
+    if (expires) json_object_set_new(json, "until", json_integer(bot->until_ms));
+    snprintf(out, BOT_LIMITS_BYTES, "%s%s%s%s", posts ? "only posts" : "",
+             posts && expires ? ", " : "", expires ? "valid until " : "",
+             expires ? date_text(bot->until_ms, date) : "");
+    return out;
+}
+
+int bot_print_token(const struct bot *bot)
+{
+    char limits[BOT_LIMITS_BYTES];
+    const char *token = bot->token.data;
+    json_t *json = json_pack("{s:s, s:s}", "user", bot->id.data, "token", token);
+    if (bot_describe_limits(bot, json, limits)[0] != '\0')
+        output_note("parley: the token's limits: %s\n", limits);
+    return output_result(json, "%s\n", token);
 }
 
 static bool has_app(const struct bot_options *options)
@@ -68,6 +120,7 @@ int bot_setup_begin(struct cli *cli, struct bot_setup *setup)
     const struct bot_groups *groups = &options->groups;
     int rv = display_name(cli->words[0] != NULL ? cli->words[0] : options->app, &setup->bot.name);
     if (rv == 0) rv = cli_connect_to_change(cli);
+    if (rv == 0) rv = bot_apply_limits(cli, &options->limits, &setup->bot);
     if (rv == 0 && has_app(options)) rv = find_app(cli->link, options->app, setup);
     for (unsigned i = 0; i < groups->count && rv == 0; i++) {
         struct stream_head head;

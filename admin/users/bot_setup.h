@@ -9,6 +9,23 @@
 
 enum { BOT_GROUPS_MAX = 32 };
 
+/* The --scope and --days options. */
+struct limit_options {
+    struct token_limits limits;
+    bool has_scope, has_days;
+};
+int bot_scope_set(void *options, const char *value, const char **why);
+int bot_days_set(void *options, const char *value, const char **why);
+#define BOT_LIMIT_OPTIONS(tag, scope_default, days_default)                                  \
+    {"scope", "SCOPE",                                                                       \
+     "Let the token do this: all, or post to only post (default: " scope_default ")",        \
+     OPTION_CUSTOM(tag, limits, bot_scope_set)},                                             \
+    {                                                                                        \
+        "days", "N",                                                                         \
+            "Expire the token after N days, or never if N is 0 (default: " days_default ")", \
+            OPTION_CUSTOM(tag, limits, bot_days_set)                                         \
+    }
+
 struct bot_options {
     struct bot_groups {
         const char *names[BOT_GROUPS_MAX]; /* Ids or titles. */
@@ -19,6 +36,7 @@ struct bot_options {
     /* The value of --app (a Slack app's bot), or empty. NULL if the command has no such option. */
     const char *app;
     bool mentions, remove;
+    struct limit_options limits;
 };
 /* The --chat option, which may be repeated. */
 int bot_groups_add(void *groups, const char *value, const char **why);
@@ -52,12 +70,22 @@ struct bot_setup {
     char secret[SLACK_KEY_BYTES + 1]; /* Signs the requests to the bot's server. */
 };
 
-/* The functions below return 0, or an exit code after printing an error. cli->options must be a
- * struct bot_options. */
+/* Describe the limits of the bot's token, as in "only posts, valid until ...", and add them to
+ * `json`. Returns an empty text if there are none. */
+enum { BOT_LIMITS_BYTES = 64 };
+const char *bot_describe_limits(const struct bot *bot, json_t *json, char out[BOT_LIMITS_BYTES]);
+
+/* The functions below return 0, or an exit code after printing an error. Except for the two that
+ * take a struct bot, cli->options must be a struct bot_options. */
 
 /* Check that the options name exactly one group. If `needs_server` is set, they must also name a
  * server. */
 MUST_CHECK int bot_check_options(const struct cli *cli, bool needs_server);
+/* Replace bot->limits with the options that were given. `cli` must be connected. */
+MUST_CHECK int bot_apply_limits(const struct cli *cli, const struct limit_options *options,
+                                struct bot *bot);
+/* Print the bot's new token, and a note about its limits. */
+MUST_CHECK int bot_print_token(const struct bot *bot);
 /* Check the name, connect, and find the groups. */
 MUST_CHECK int bot_setup_begin(struct cli *cli, struct bot_setup *setup);
 /* Create the bot, add it to the groups and configure it. */

@@ -1,19 +1,20 @@
 /* admin/users/bot_token.c -- parley bot token and bot remove, which both revoke a bot's token. */
 #include "admin/cli/audit.h"
-#include "admin/users/page_url.h"
+#include "admin/users/bot_setup.h"
 #include "admin/users/people.h"
-#include "chatd/bots/bot.h"
 #include "chatd/db/user_codec.h"
 
 struct token_options {
     bool new_url;
     const char *url;
+    struct limit_options limits;
 };
 
 static const struct command_option TOKEN_OPTIONS[] = {
     {"new-url", NULL, "Replace the URL of an incoming webhook or a slash command instead",
      OPTION_FLAG(token_options, new_url)},
     PAGE_URL_OPTION(token_options),
+    BOT_LIMIT_OPTIONS(token_options, "as before", "as before"),
     {0},
 };
 
@@ -88,14 +89,16 @@ static int run_token(struct cli *cli)
 {
     const struct token_options *options = cli->options;
     struct bot bot = {0};
+    if (options->new_url && (options->limits.has_scope || options->limits.has_days))
+        return cli_fail(EXIT_USAGE, "--scope and --days apply to a token, not to --new-url");
     int rv = find_bot(cli, &bot);
     if (rv != 0) return rv;
     if (options->new_url) return replace_url(cli, &bot, options->url);
-    rv = change_bot(cli, "bot.token", &bot, replace_token);
-    if (rv != 0) return rv;
-    const char *token = bot.token.data;
-    return output_result(json_pack("{s:s, s:s}", "user", bot.id.data, "token", token), "%s\n",
-                         token);
+    int err = bot_read_limits(cli->link->task, &bot);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
+    rv = bot_apply_limits(cli, &options->limits, &bot);
+    if (rv == 0) rv = change_bot(cli, "bot.token", &bot, replace_token);
+    return rv != 0 ? rv : bot_print_token(&bot);
 }
 
 static int remove_bot(struct task *task, struct bot *bot)

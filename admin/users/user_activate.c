@@ -36,14 +36,23 @@ static int deactivate(struct cli *cli)
 {
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
-    const struct user_change change = {.action = "user.deactivate",
-                                       .details = "",
-                                       .state = user_state_active(cli->link->task, false),
-                                       .result = "is deactivated and can no longer log in",
-                                       .json_key = "active",
-                                       .json_value = json_false(),
-                                       .then = report_consequences};
+    const struct user_change change = {
+        .action = "user.deactivate",
+        .details = "",
+        .state = user_state_active(cli->link->task, false),
+        .result = "is deactivated and can no longer log in; their sessions and tokens are revoked",
+        .json_key = "active",
+        .json_value = json_false(),
+        .then = report_consequences};
     return user_change(cli, &change);
+}
+
+static void explain_new_login(struct task *, const char *user)
+{
+    if (id_is_bot(slice_str(user)))
+        output_note(
+            "parley: deactivation revokes a bot's token and URL; `parley bot token` creates new "
+            "ones\n");
 }
 
 static int activate(struct cli *cli)
@@ -55,6 +64,7 @@ static int activate(struct cli *cli)
         .details = "",
         .state = user_state_active(cli->link->task, true),
         .result = "is active and can log in",
+        .then = explain_new_login,
         .json_key = "active",
         .json_value = json_true(),
         .ldap_undoes = "if the person is missing or disabled in the directory"};
@@ -64,11 +74,11 @@ static int activate(struct cli *cli)
 const struct command COMMAND_USER_DEACTIVATE = {
     .name = "user deactivate",
     .arguments = "USER",
-    .summary = "Close a user's connections and refuse their logins",
+    .summary = "Revoke a user's sessions and tokens, and refuse their logins",
     .details =
         "The user's messages are kept. Any password reset links for the user become "
         "invalid, and so do the invitation link that they joined with and any that they "
-        "created. " USER_ARGUMENT_HELP,
+        "created. Their scheduled messages are held. " USER_ARGUMENT_HELP,
     .example = "parley user deactivate anna@example.org",
     .shared = CLI_CLUSTER,
     .run = deactivate,
@@ -78,7 +88,7 @@ const struct command COMMAND_USER_ACTIVATE = {
     .name = "user activate",
     .arguments = "USER",
     .summary = "Let a deactivated user log in again",
-    .details = USER_ARGUMENT_HELP,
+    .details = "Their old sessions and tokens stay invalid. " USER_ARGUMENT_HELP,
     .example = "parley user activate anna@example.org",
     .shared = CLI_CLUSTER,
     .run = activate,

@@ -12,7 +12,6 @@ target_sources(parley_chat PRIVATE
   op_device.c
   op_invite.c
   op_passkey.c
-  op_password.c
   op_sessions.c
   passkey.c
   password.c

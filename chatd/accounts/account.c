@@ -5,7 +5,6 @@
 #include <stdio.h>
 
 #include "chatd/accounts/address.h"
-#include "chatd/accounts/passkey.h"
 #include "chatd/accounts/welcome.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/lease.h"
@@ -101,21 +100,6 @@ void account_if_active(struct db_txn *txn)
 {
     db_if_present(txn, slice_str(USER_ACCOUNT));
     db_if_absent(txn, slice_str(USER_OFF));
-}
-
-int account_drop_passkeys(struct db_txn *txn)
-{
-    struct item_view fence;
-    struct slice rows;
-    int err = db_get(txn->task, txn->txn.stream, slice_str(USER_PASSKEYS), &fence);
-    /* Read more than PASSKEYS_MAX rows, in case the user has exceeded that limit. */
-    if (err == 0)
-        err = db_list(txn->task, txn->txn.stream, slice_str(USER_PASSKEY), 2 * PASSKEYS_MAX, &rows);
-    if (err != 0) return err;
-    db_if_version(txn, slice_str(USER_PASSKEYS), fence.version);
-    for (struct item_view item; next_item(&rows, &item);)
-        db_drop(txn, item.key);
-    return 0;
 }
 
 void account_put_notice(struct db_txn *txn, const char *key, struct slice by)

@@ -71,9 +71,6 @@ static inline struct db_txn *account_txn(struct task *task, struct slice user)
 }
 /* Add two checks to `txn`, in this order: the user has an account, and it is not deactivated. */
 void account_if_active(struct db_txn *txn);
-/* Make `txn` remove all passkeys. This adds one check, which fails if another request adds a
- * passkey before the commit. */
-MUST_CHECK int account_drop_passkeys(struct db_txn *txn);
 
 /* Add a security notice to `txn`. The notice tells the user that `by` changed their account. An
  * empty `by` means an operator. `key` is USER_RESET_NOTICE or USER_LOGIN_NOTICE. Notices cannot be

@@ -44,8 +44,12 @@ static bool matches(const struct item_view *item, const struct browser_filter *w
     if (!key_strip(item->key, USER_BROWSER, &hash) || slice_equal(hash, which->except))
         return false;
     if (which->only.len > 0 && !slice_equal(hash, which->only)) return false;
-    if (which->via.len == 0) return true;
-    if (device_decode(item->value, &value) != 0 || value.token.len == 0) return false;
+    if (which->via.len == 0 && which->passkey.len == 0) return true;
+    if (device_decode(item->value, &value) != 0) return false;
+    if (which->passkey.len > 0)
+        return value.by_passkey &&
+               (value.passkey.len == 0 || slice_equal(value.passkey, which->passkey));
+    if (value.token.len == 0) return false;
     return slice_is(which->via, BROWSER_VIA_ANY) || slice_equal(value.token, which->via);
 }
 
@@ -97,7 +101,7 @@ int browser_log_out(struct db_txn *txn, struct browser_filter which)
     return err == 0 && (which.recheck || more) ? revoke_rest(txn, &which, more) : err;
 }
 
-void sessions_revoke_all(struct db_txn *txn, struct slice rows)
+void sessions_revoke_all(struct db_txn *txn, struct slice rows, int64_t at_ms)
 {
     enum {
         SECOND_MS = 1000,
@@ -108,7 +112,7 @@ void sessions_revoke_all(struct db_txn *txn, struct slice rows)
     struct item_view item, before = find_item(rows, slice_str(USER_CUT));
     /* Round the cutoff up, because tokens store their issue time in whole seconds. Never move the
      * cutoff back: a front-end whose clock is ahead may have set it. */
-    int64_t cut_ms = (env_wall_ms(txn->task->env) / SECOND_MS + 1) * SECOND_MS;
+    int64_t cut_ms = (at_ms / SECOND_MS + 1) * SECOND_MS;
     if (access_row_ms(&before) > cut_ms) cut_ms = access_row_ms(&before);
     while (txn->txn.sets_count < DROPS_MAX && next_item(&rows, &item))
         if (slice_starts(item.key, USER_DEVICE) || slice_starts(item.key, USER_BROWSER))
@@ -161,7 +165,12 @@ static int commit_session(struct rpc *rpc, struct db_txn *txn, struct slice secr
     if (agent.len > AGENT_BYTES_MAX) agent.len = AGENT_BYTES_MAX;
     agent.len = utf8_valid_bytes(agent);
     int64_t first_ms = login->since_ms != 0 ? login->since_ms : now_ms;
-    device_encode(&(struct device_value){now_ms, first_ms, login->via, agent, login->by_passkey},
+    device_encode(&(struct device_value){.last_ms = now_ms,
+                                         .first_ms = first_ms,
+                                         .token = login->via,
+                                         .agent = agent,
+                                         .by_passkey = login->by_passkey,
+                                         .passkey = login->passkey},
                   value);
     account_if_active(txn);
     db_set(txn, db_name(task, USER_BROWSER, hash), buf_bytes(value));
@@ -172,7 +181,6 @@ static int commit_session(struct rpc *rpc, struct db_txn *txn, struct slice secr
     }
     const struct browser_filter others = {.except = hash};
     bool more = revoke_matching(txn, rows, &others);
-    intent_record(txn, (struct intent){.kind = &DEVICE_EXPIRY_INTENT});
     err = account_commit(txn);
     return err != 0 ? err : revoke_rest(txn, &others, more);
 }
@@ -243,7 +251,6 @@ int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login log
     if (err == 0) err = commit_session(rpc, txn, secret, &login);
     for (size_t i = 0; i < ARRAY_COUNT(audits); i++)
         audit_end(audits[i], err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
-    if (err == 0 && login.exclusive) err = key_logins_expire(rpc->task, rpc->worker, user);
     if (err == 0) request_cookie(rpc->request, account_token(rpc->task, user, secret));
     return err;
 }

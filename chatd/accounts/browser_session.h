@@ -18,7 +18,7 @@ struct rpc;
 struct browser_login {
     const char *how;  /* The login method for the audit log, such as "by a passkey". */
     struct slice via; /* The hash of the identity provider's session, for single sign-on. */
-    bool exclusive;   /* Log out all other browsers. */
+    bool exclusive;   /* Log out all other browsers. Only identity_change_credentials sets it. */
     bool by_ldap; /* The LDAP server has just accepted the password, so skip ldap_check_login. */
     /* A user who has a second factor must provide `otp`. The exceptions are single
      * sign-on and the next three flags. */
@@ -26,6 +26,7 @@ struct browser_login {
     bool by_passkey;      /* The user has presented a passkey. */
     bool factor_verified; /* The caller has called second_factor_verify, which uses up `otp`. */
     bool reset_factor;    /* Remove the authenticator app instead of asking for its code. */
+    struct slice passkey; /* With `by_passkey`: the hash of the passkey's id. */
     /* When the user proved their identity, or 0 for now. A single sign-on session expires relative
      * to this time, and reauth.h uses it to decide whether the login is recent. */
     int64_t since_ms;
@@ -39,10 +40,10 @@ struct browser_login {
  * (ldap_check.h) or a lease that has ended has already refused the request. */
 MUST_CHECK int browser_log_in(struct rpc *rpc, struct db_txn *txn, struct browser_login login);
 
-/* Add changes to `txn` that revoke all of the user's sessions, tokens and reset links. `rows` must
- * come from access_rows_get. The commit is rejected if USER_CUT has changed since `rows` was
- * read. */
-void sessions_revoke_all(struct db_txn *txn, struct slice rows);
+/* Add changes to `txn` that revoke all of the user's sessions and reset links, and the tokens that
+ * were issued up to `at_ms`. `rows` must come from access_rows_get. The commit is rejected if
+ * USER_CUT has changed since `rows` was read. */
+void sessions_revoke_all(struct db_txn *txn, struct slice rows, int64_t at_ms);
 
 /* Recognize a browser that was previously logged in as `user`. Returns the hash of its cookie, or
  * an empty slice for any other browser. This works because a browser keeps its cookie after logout,
@@ -59,6 +60,8 @@ struct browser_filter {
     /* Match only logins from this identity provider session. BROWSER_VIA_ANY matches all logins
      * through the provider. */
     struct slice via;
+    /* Match only logins with the passkey whose id has this hash, or with an unknown passkey. */
+    struct slice passkey;
     /* Set this if the transaction changes a credential. The sessions are then read again after the
      * commit, to catch a browser that logged in with the old credential in the meantime. */
     bool recheck;

@@ -110,7 +110,7 @@ static int op_me_device_drop(struct rpc *rpc)
         /* A new user who has made only HTTP requests may have no stream yet. */
         if (err != 0 && err != ERR_NO_STREAM) return err;
         if (all)
-            sessions_revoke_all(txn, rows);
+            sessions_revoke_all(txn, rows, env_wall_ms(rpc->task->env));
         else
             drop_one(txn, rows, device, env_wall_ms(rpc->task->env));
         err = key_logins_before(rpc->task, rpc_session(rpc), &txn->txn, &own);

@@ -6,6 +6,8 @@
 #include "chatd/accounts/second_factor.h"
 #include "chatd/accounts/text.h"
 #include "chatd/limits/quotas.h"
+#include "chatd/live/key_logins.h"
+#include "log/base/bytes.h"
 
 /* Read the user's passkeys. Returns ERR_NOT_FOUND if the user has no account. */
 static int read_passkeys(struct rpc *rpc, struct slice user, struct slice *rows)
@@ -46,8 +48,10 @@ static int parse_passkey(struct rpc *rpc, struct slice origin, struct new_passke
 {
     struct task *task = rpc->task;
     int64_t now_ms = env_wall_ms(task->env);
-    struct passkey passkey = {
-        .made_ms = now_ms, .last_ms = now_ms, .name = text_trim_name(arg_text(rpc->args, "name"))};
+    struct passkey passkey = {.made_ms = now_ms,
+                              .last_ms = now_ms,
+                              .name = text_trim_name(arg_text(rpc->args, "name")),
+                              .source = source_session(rpc->browser)};
     const char *why = passkey_client(arg_text(rpc->args, "client"), PASSKEY_REGISTRATION, origin,
                                      added->challenge);
     if (why == NULL)
@@ -125,7 +129,8 @@ static int op_me_passkeys(struct rpc *rpc)
     return 0;
 }
 
-/* Remove a passkey. Removing a passkey that does not exist also succeeds. */
+/* Remove a passkey, and end the other sessions that began with it. Removing a passkey that does not
+ * exist also succeeds. */
 static int op_me_passkey_drop(struct rpc *rpc)
 {
     char name[PASSKEY_KEY_BYTES];
@@ -142,7 +147,12 @@ static int op_me_passkey_drop(struct rpc *rpc)
     err = second_factor_check_removal(rpc, txn, key,
                                       "add another passkey or set up an authenticator app");
     if (err == 0) err = rpc_audit(rpc, slice_str(""), slice_str(""));
-    if (err == 0) err = account_commit(txn);
+    const struct browser_filter others = {.except = rpc->browser,
+                                          .passkey = slice_from(key, strlen(USER_PASSKEY)),
+                                          .recheck = true,
+                                          .devices = &DEVICE_EXPIRY_INTENT};
+    if (err == 0) err = browser_log_out(txn, others);
+    if (err == 0) return key_logins_expire(rpc->task, rpc->worker, rpc->user);
     return err == ERR_NOT_FOUND ? rpc_refuse(rpc, fault_from_err(ERR_BUSY)) : err;
 }
 
@@ -180,7 +190,7 @@ const struct op_row PASSKEY_OPS[] = {
      .audit_when = "a change",
      .run = op_me_passkey_drop,
      .does =
-         "Removes a passkey. Browsers that logged in with that passkey stay logged in. The request "
+         "Removes a passkey, and logs out the other browsers that logged in with it. The request "
          "fails with 403 `FACTOR` if the organization requires a second factor and the user has "
          "no other one, and with 403 `DENIED` for a token. It needs `old` unless the browser "
          "logged in within the last 10 minutes.",

@@ -8,7 +8,6 @@
 #include <sodium.h>
 
 #include "chatd/accounts/cose.h"
-#include "chatd/db/user_codec.h"
 #include "chatd/proto/base64.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
@@ -37,6 +36,7 @@ void passkey_encode(const struct passkey *passkey, struct buf *out)
     buf_slice(out, passkey->id);
     buf_slice(out, passkey->name);
     buf_slice(out, passkey->used);
+    source_encode(&passkey->source, out);
 }
 
 int passkey_decode(struct slice value, struct passkey *out)
@@ -50,6 +50,7 @@ int passkey_decode(struct slice value, struct passkey *out)
     out->id = read_slice(&r, PASSKEY_ID_BYTES_MAX);
     out->name = read_slice(&r, PASSKEY_NAME_BYTES_MAX);
     out->used = read_slice(&r, PASSKEY_USED_MAX * CHALLENGE_ID_BYTES);
+    out->source = source_decode(&r);
     return r.failed || out->used.len % CHALLENGE_ID_BYTES != 0 ? ERR_CORRUPT : 0;
 }
 

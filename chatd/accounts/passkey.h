@@ -10,6 +10,7 @@
 #define CHATD_ACCOUNTS_PASSKEY_H_
 
 #include "chatd/accounts/challenge.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/secret.h"
 
 enum {
@@ -28,9 +29,10 @@ struct passkey {
     int64_t made_ms, last_ms;
     uint32_t algorithm; /* A COSE algorithm id. */
     struct slice host, key;
-    struct slice id;   /* In base64url. */
-    struct slice name; /* The label that the user sees. */
-    struct slice used; /* The ids of recently signed challenges, oldest first. */
+    struct slice id;            /* In base64url. */
+    struct slice name;          /* The label that the user sees. */
+    struct slice used;          /* The ids of recently signed challenges, oldest first. */
+    struct grant_source source; /* The session that added the passkey. */
 };
 void passkey_encode(const struct passkey *passkey, struct buf *out);
 /* Decode a stored passkey. *out points into `value`. Returns 0 or ERR_CORRUPT. */

@@ -7,6 +7,7 @@
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/passkey.h"
 #include "chatd/rpc/rpc.h"
+#include "log/base/bytes.h"
 
 #define WHY_UNKNOWN "this passkey does not belong to an account on this server"
 #define WHY_EXPIRED "the passkey challenge has expired: try again"
@@ -67,8 +68,11 @@ static int route_passkey(struct rpc *rpc)
 
     struct db_txn *txn = account_txn(task, user);
     db_if_present(txn, item.key);
-    err =
-        browser_log_in(rpc, txn, (struct browser_login){.how = "by a passkey", .by_passkey = true});
+    err = browser_log_in(
+        rpc, txn,
+        (struct browser_login){.how = "by a passkey",
+                               .by_passkey = true,
+                               .passkey = slice_from(item.key, strlen(USER_PASSKEY))});
     if (err != 0) return refuse(rpc, err, WHY_UNKNOWN);
     out_key_string(rpc->reply, "user", user);
     return 0;

@@ -143,7 +143,7 @@ static int log_in(struct rpc *rpc, const struct qr_request *request, struct db_t
     if (err == 0 && desktop.by_passkey)
         err = db_list(rpc->task, txn->txn.stream, slice_str(USER_PASSKEY), 1, &passkeys);
     if (err != 0) return err;
-    /* A session outlives the passkey that began it, but cannot pass that second factor on. */
+    /* A session that has removed its own passkey cannot pass that second factor on. */
     bool by_passkey = next_item(&passkeys, &passkey);
     if (by_passkey) db_if_present(txn, passkey.key);
     db_drop(txn, slice_str(USER_QR_LOGIN));
@@ -152,6 +152,7 @@ static int log_in(struct rpc *rpc, const struct qr_request *request, struct db_t
                                                  .via = desktop.token,
                                                  .otp = arg_text(rpc->args, "otp"),
                                                  .by_passkey = by_passkey,
+                                                 .passkey = desktop.passkey,
                                                  .since_ms = request->since_ms});
 }
 

@@ -5,6 +5,7 @@
 
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/email.h"
+#include "chatd/accounts/passkey.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/access_rows.h"
 #include "chatd/db/conflicts.h"
@@ -14,6 +15,7 @@
 #include "chatd/live/key_logins.h"
 #include "chatd/live/permit.h"
 #include "chatd/proto/out.h"
+#include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
 /* Check that `by` (an operator if empty) may change the user, and add the same checks to `txn`. The
@@ -74,65 +76,38 @@ int identity_set_login(struct task *task, struct identity_login *request)
     return RETRY_CONFLICTS(task, try_set_login(task, request));
 }
 
-/* ---- sessions ---- */
+/* ---- passkeys ---- */
 
-/* Remove the password and all passkeys, because an intruder who knew the password may have added a
- * passkey. */
-static int drop_credentials(struct db_txn *txn)
+/* Make `txn` remove the user's passkeys, and count them. It spares those that the session `kept`
+ * added or logged in with. Any other passkey may be an intruder's, even if the session that added
+ * it has ended, because an intruder can log out. The check that this adds fails if a passkey is
+ * added before the commit. */
+static int drop_passkeys(struct db_txn *txn, struct slice kept, unsigned *count)
 {
-    struct item_view managed;
-    int err = account_drop_passkeys(txn);
-    if (err == 0) err = db_get(txn->task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
+    struct task *task = txn->task;
+    struct item_view fence, row = {0};
+    struct device_value session = {0};
+    struct slice stream = txn->txn.stream, rows;
+    int err = db_get(task, stream, slice_str(USER_PASSKEYS), &fence);
+    /* Read more than PASSKEYS_MAX rows, in case the user has exceeded that limit. */
+    if (err == 0) err = db_list(task, stream, slice_str(USER_PASSKEY), 2 * PASSKEYS_MAX, &rows);
+    if (err == 0 && kept.len > 0) err = db_get(task, stream, KEY(USER_BROWSER, kept), &row);
     if (err != 0) return err;
-    /* An LDAP-managed account keeps its placeholder password, PASSWORD_MANAGED. Otherwise it would
-     * appear to have no password, and reauthentication would never ask for one. */
-    db_if_version(txn, slice_str(USER_MANAGED), managed.version);
-    if (managed.version == 0) db_drop(txn, slice_str(USER_PASSWORD));
+    (void)!device_decode(row.value, &session);
+    db_if_version(txn, slice_str(USER_PASSKEYS), fence.version);
+    *count = 0;
+    for (struct item_view item; next_item(&rows, &item);) {
+        struct passkey passkey;
+        bool added = passkey_decode(item.value, &passkey) == 0 &&
+                     source_same_session(passkey.source, source_session(kept));
+        if (added || slice_equal(item.key, KEY(USER_PASSKEY, session.passkey))) continue;
+        db_drop(txn, item.key);
+        ++*count;
+    }
     return 0;
 }
 
-static int logout_intent(struct task *task, struct slice user, struct intent *intent)
-{
-    struct stream_head timers;
-    int err = db_head(task, KEY(TIMERS_STREAM, user), &timers);
-    if (err != 0) return err;
-    struct buf *value = task_buf(task);
-    buf_varint(value, timers.last);
-    *intent = (struct intent){&LOGOUT_INTENT, .value = buf_bytes(value)};
-    return 0;
-}
-
-static int try_log_out(struct task *task, const struct identity_logout *request)
-{
-    struct db_txn *txn = account_txn(task, request->user);
-    struct intent intent;
-    struct slice rows;
-    int err = require_target(txn, request->by);
-    if (err == 0 && request->password) err = drop_credentials(txn);
-    if (err == 0) err = access_rows_get(task, txn->txn.stream, &rows, NULL);
-    if (err == 0) err = logout_intent(task, request->user, &intent);
-    if (err != 0) return err;
-    sessions_revoke_all(txn, rows);
-    return intent_commit(txn, intent);
-}
-
-int identity_record_recovery(struct db_txn *txn, struct slice user)
-{
-    struct intent intent;
-    int err = logout_intent(txn->task, user, &intent);
-    if (err == 0) intent_record(txn, intent);
-    return err;
-}
-
-/* Run the handler as a late one, which spares the session that `txn` has created. That session has
- * not scheduled anything yet, so all messages are held. */
-int identity_finish_recovery(const struct db_txn *txn)
-{
-    struct buf *all = task_buf(txn->task);
-    buf_varint(all, UINT64_MAX);
-    return intent_finish(txn,
-                         (struct intent){&LOGOUT_INTENT, .value = buf_bytes(all), .late = true});
-}
+/* ---- encryption devices and scheduled messages ---- */
 
 /* Remove the user's encryption devices. Mark them as expired, because an expired device keeps its
  * secrets for the next login. Otherwise an administrator could destroy the only keys to a user's
@@ -182,6 +157,83 @@ bool identity_login_has_ended(const struct key_login *login, struct slice rows)
     return false;
 }
 
+/* The value of a LOGOUT_INTENT. The handler holds the messages that were scheduled up to the record
+ * `last` of the user's timers, except those of the session `kept`. */
+static struct slice logout_value(struct task *task, seq_t last, struct slice kept)
+{
+    struct buf *value = task_buf(task);
+    struct grant_source source = source_session(kept);
+    buf_varint(value, last);
+    source_encode(&source, value);
+    return buf_bytes(value);
+}
+
+static int record_logout(struct db_txn *txn, struct slice kept)
+{
+    struct stream_head timers;
+    struct slice user = slice_from(txn->txn.stream, strlen(USER_STREAM));
+    int err = db_head(txn->task, KEY(TIMERS_STREAM, user), &timers);
+    if (err != 0) return err;
+    intent_record(
+        txn, (struct intent){&LOGOUT_INTENT, .value = logout_value(txn->task, timers.last, kept)});
+    return 0;
+}
+
+/* A late handler must spare what the user has done since logging in again. */
+static int finish_logout(struct task *task, const struct intent *intent)
+{
+    struct slice user = slice_from(intent->stream, strlen(USER_STREAM));
+    struct reader r = reader_of(intent->value);
+    seq_t last = read_varint(&r);
+    /* Clean up any sessions that were created between the read and the commit. The cutoff time
+     * already invalidates them, but their rows remain. */
+    int err =
+        intent->late ? 0 : browser_log_out(account_txn(task, user), (struct browser_filter){0});
+    if (err == 0 || err == ERR_NOT_FOUND) err = timers_hold(task, user, last, source_decode(&r));
+    return err != 0 ? err : identity_expire_devices(task, user, intent->late);
+}
+
+const struct intent_kind LOGOUT_INTENT = {LOGOUT_KIND, .run = finish_logout};
+
+/* ---- logging out ---- */
+
+int identity_put_logout(struct db_txn *txn, struct slice rows, int64_t at_ms)
+{
+    sessions_revoke_all(txn, rows, at_ms);
+    return record_logout(txn, slice_str(""));
+}
+
+int identity_finish_logout(const struct db_txn *txn)
+{
+    struct slice all = logout_value(txn->task, UINT64_MAX, slice_str(""));
+    return intent_finish(txn, (struct intent){&LOGOUT_INTENT, .value = all});
+}
+
+static int drop_password(struct db_txn *txn)
+{
+    struct item_view managed;
+    int err = db_get(txn->task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
+    if (err != 0) return err;
+    /* An LDAP-managed account keeps its placeholder password, PASSWORD_MANAGED. Otherwise it would
+     * appear to have no password, and reauthentication would never ask for one. */
+    db_if_version(txn, slice_str(USER_MANAGED), managed.version);
+    if (managed.version == 0) db_drop(txn, slice_str(USER_PASSWORD));
+    return 0;
+}
+
+static int try_log_out(struct task *task, const struct identity_logout *request)
+{
+    struct db_txn *txn = account_txn(task, request->user);
+    struct slice rows;
+    int err = require_target(txn, request->by);
+    if (err == 0 && request->password) err = drop_passkeys(txn, slice_str(""), &(unsigned){0});
+    if (err == 0 && request->password) err = drop_password(txn);
+    if (err == 0) err = access_rows_get(task, txn->txn.stream, &rows, NULL);
+    if (err == 0) err = identity_put_logout(txn, rows, env_wall_ms(task->env));
+    if (err == 0) err = db_commit(txn);
+    return err != 0 ? err : identity_finish_logout(txn);
+}
+
 int identity_logout_details(struct task *task, struct identity_logout request, const char **details)
 {
     struct item_view managed = {0};
@@ -192,23 +244,47 @@ int identity_logout_details(struct task *task, struct identity_logout request, c
     return err;
 }
 
-/* The value is the last seq of the user's timers before the logout. A late handler must spare what
- * the user has done since logging in again. */
-static int finish_logout(struct task *task, const struct intent *intent)
-{
-    struct slice user = slice_from(intent->stream, strlen(USER_STREAM));
-    struct reader r = reader_of(intent->value);
-    /* Clean up any sessions that were created between the read and the commit in `try_log_out`. The
-     * cutoff time already invalidates them, but their rows remain. */
-    int err =
-        intent->late ? 0 : browser_log_out(account_txn(task, user), (struct browser_filter){0});
-    if (err == 0 || err == ERR_NOT_FOUND) err = identity_expire_devices(task, user, intent->late);
-    return err != 0 ? err : timers_hold(task, user, intent->late ? read_varint(&r) : UINT64_MAX);
-}
-
-const struct intent_kind LOGOUT_INTENT = {LOGOUT_KIND, .run = finish_logout};
-
 int identity_log_out(struct task *task, struct identity_logout request)
 {
     return RETRY_CONFLICTS(task, try_log_out(task, &request));
+}
+
+/* ---- changing the credentials ---- */
+
+static int keep_only_caller(struct rpc *rpc, struct db_txn *txn, unsigned passkeys_count)
+{
+    const struct audit_event removal = {.by = rpc->user,
+                                        .what = slice_str("passkey.remove"),
+                                        .how = slice_str("by a password change")};
+    struct audit *audit = NULL;
+    int err = passkeys_count > 0 ? account_audit(rpc->task, rpc->address, removal, &audit) : 0;
+    if (err == 0)
+        err =
+            browser_log_out(txn, (struct browser_filter){.except = rpc->browser, .recheck = true});
+    audit_end(audit, err == ERR_NOT_FOUND ? ERR_REJECTED : err, NULL, NULL);
+    return err;
+}
+
+int identity_change_credentials(struct rpc *rpc, struct db_txn *txn,
+                                const struct browser_login *login, unsigned *passkeys_count)
+{
+    struct slice kept = login == NULL ? rpc->browser : slice_str("");
+    unsigned no_new_passkey = txn->txn.checks_count;
+    int err = drop_passkeys(txn, kept, passkeys_count);
+    if (err == 0) err = record_logout(txn, kept);
+    if (err != 0) return err;
+    db_drop(txn, slice_str(USER_LINKING));
+    if (login == NULL) {
+        err = keep_only_caller(rpc, txn, *passkeys_count);
+    } else {
+        struct browser_login exclusive = *login;
+        exclusive.exclusive = true;
+        err = browser_log_in(rpc, txn, exclusive);
+    }
+    if (txn->outcome.status == ERR_REJECTED && txn->outcome.failed == no_new_passkey)
+        return rpc_fail(rpc, FAULT_RATE, "a passkey was added at the same time: try again");
+    if (err != 0) return err;
+    /* Run the handler as a late one, which spares the remaining session. */
+    struct slice all = logout_value(rpc->task, UINT64_MAX, kept);
+    return intent_finish(txn, (struct intent){&LOGOUT_INTENT, .value = all, .late = true});
 }

@@ -1,10 +1,10 @@
-/* chatd/admin/identity.h -- changes another user's login, or ends all of their sessions. Used by
- * the admin console and by `parley`. Both actions also work on a deactivated user. The caller
- * writes the audit entry.
+/* chatd/admin/identity.h -- changes another user's login, or ends what a user's credentials have
+ * granted. Used by the admin console, by `parley`, and when a password changes. A change of login
+ * and a logout also work on a deactivated user, and their caller writes the audit entry.
  *
  * Errors: ERR_NOT_FOUND if the user does not exist or is erased, and ERR_PERM if an administrator
  * tries to change an administrator. After any other error, the call can safely be repeated.
- * Thread: the task's. Tests: tests/web/auth/identity.test.mjs. */
+ * Thread: the task's. Tests: tests/web/auth/identity.test.mjs, grants_test. */
 #ifndef CHATD_ADMIN_IDENTITY_H_
 #define CHATD_ADMIN_IDENTITY_H_
 
@@ -49,15 +49,28 @@ MUST_CHECK int identity_logout_details(struct task *task, struct identity_logout
 /* Revoke all of the user's sessions, tokens and reset links, which closes their connections. Also
  * remove their encryption devices, and put their scheduled messages on hold. */
 MUST_CHECK int identity_log_out(struct task *task, struct identity_logout request);
-/* Put the user's scheduled messages on hold when `txn` redeems a reset link, because an intruder
- * may have written them. Call the first function before the commit, and the second one after it. */
-MUST_CHECK int identity_record_recovery(struct db_txn *txn, struct slice user);
-MUST_CHECK int identity_finish_recovery(const struct db_txn *txn);
+/* The two halves of identity_log_out, for a transaction on the user's stream that does more. Call
+ * the second after the commit. See sessions_revoke_all for `rows` and `at_ms`. */
+MUST_CHECK int identity_put_logout(struct db_txn *txn, struct slice rows, int64_t at_ms);
+MUST_CHECK int identity_finish_logout(const struct db_txn *txn);
+
+struct browser_login;
+struct rpc;
+/* Commit `txn`, which changes the user's credentials and invalidates their reset links. The old
+ * credentials may have been stolen, so this ends what they have granted (chatd/live/source.h): the
+ * other sessions and their encryption devices end, their passkeys are removed, and their scheduled
+ * messages are held. For a change outside Parley, identity_log_out with `password` does the same.
+ *
+ * If `login` is NULL, the caller's session remains. Otherwise the only session is a new one.
+ * *passkeys_count receives the number of removed passkeys. Returns like browser_log_in. */
+MUST_CHECK int identity_change_credentials(struct rpc *rpc, struct db_txn *txn,
+                                           const struct browser_login *login,
+                                           unsigned *passkeys_count);
 
 struct key_login;
 /* Whether `login` has been revoked. It is the session or token of an encryption device. `rows`
- * holds the user's rows from access_rows_get. A deactivation does not count, because it can be
- * undone. */
+ * holds the user's rows from access_rows_get. USER_OFF does not count, because a suspension by the
+ * directory can be undone. */
 bool identity_login_has_ended(const struct key_login *login, struct slice rows);
 
 /* Remove the user's encryption devices. If `late`, remove only those whose login has ended. */

@@ -5,6 +5,7 @@
  * directory. Secrets are never returned. URLs are reduced to their host, because the rest may
  * contain a secret. */
 #include "chatd/admin/group_view.h"
+#include "chatd/bots/bot.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/relay.h"
 #include "chatd/db/directory.h"
@@ -120,6 +121,8 @@ static int write_integration(struct rpc *rpc, struct integration found, const st
         if (err == 0 && member.version == 0) return ERR_NOT_FOUND;
         if (err == 0) err = group_view_read(task, found.chat, rpc->user, &group);
     }
+    struct bot bot = {.id = found.bot};
+    if (err == 0) err = bot_read_limits(task, &bot);
     if (err != 0) return err;
 
     struct buf *out = rpc->reply;
@@ -129,6 +132,9 @@ static int write_integration(struct rpc *rpc, struct integration found, const st
     if (owner.len > 0) out_key_string(out, "owner", owner);
     out_key_uint(out, "since", get_u64(created.value.data));
     out_key_bool(out, "suspended", permit->refusal == REFUSAL_SUSPENDED);
+    if (bot.limits.scope != SCOPE_ALL)
+        out_key_string(out, "scope", slice_str(TOKEN_SCOPE_NAMES[bot.limits.scope]));
+    if (bot.until_ms != 0) out_key_uint(out, "until", (uint64_t)bot.until_ms);
     if (found.chat.len > 0) out_key_string(out, "c", found.chat);
     if (group.title.len > 0) out_key_string(out, "title", group.title);
     if (found.url.len > 0) out_key_string(out, "host", host_of(task, found.url));

@@ -264,7 +264,8 @@ const struct op_row ADMIN_USER_OPS[] = {
      .run = op_user_deactivate,
      .precheck = check_person,
      .flags = OP_ORG_ADMIN,
-     .does = "Closes a user's connections and refuses their logins. Their messages are kept. For "
+     .does = "Refuses a user's logins, and ends their sessions and tokens for good, like "
+             "`user.logout`. Their messages are kept. For "
              "administrators of the organization. Only an operator can deactivate an "
              "administrator.",
      .fields = FIELDS(REQUIRED("user", USER, "the user")),
@@ -276,7 +277,8 @@ const struct op_row ADMIN_USER_OPS[] = {
      .run = op_user_activate,
      .precheck = check_person,
      .flags = OP_ORG_ADMIN,
-     .does = "Lets a deactivated user log in again. For administrators of the organization. Only "
+     .does = "Lets a deactivated user log in again. Their old sessions and tokens stay invalid. "
+             "For administrators of the organization. Only "
              "an operator can reactivate an administrator.",
      .fields = FIELDS(REQUIRED("user", USER, "the user")),
      .answers = NO_FIELDS,

@@ -2,7 +2,10 @@
 #include "chatd/admin/user_state.h"
 
 #include "chatd/accounts/invite.h"
-#include "chatd/accounts/reset_link.h"
+#include "chatd/admin/identity.h"
+#include "chatd/bots/bot.h"
+#include "chatd/db/access_rows.h"
+#include "chatd/db/conflicts.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/lease.h"
 #include "chatd/db/roster.h"
@@ -40,8 +43,8 @@ const char *user_state_guest_until(struct task *task, struct user_state *state, 
 
 struct user_state user_state_active(struct task *task, bool active)
 {
-    struct user_state state = {.sets = {set_now_or_drop(task, USER_OFF, !active)}, .fences = true};
-    if (!active) state.sets[1] = reset_links_invalidate(task);
+    struct user_state state = {
+        .sets = {set_now_or_drop(task, USER_OFF, !active)}, .fences = true, .deactivates = !active};
     return state;
 }
 
@@ -53,6 +56,53 @@ static int finish_activation(struct task *task, const struct intent *intent)
 }
 
 const struct intent_kind ACTIVATION_INTENT = {"activation", .run = finish_activation};
+
+/* Set *at_ms to the time of a deactivation that has not logged the user out, or else to 0. Version
+ * 0.5 and restores deactivate like that, so the reactivation has to make up for it. */
+static int find_missed_logout(struct db_txn *txn, struct slice rows, int64_t *at_ms)
+{
+    struct item_view off = find_item(rows, slice_str(USER_OFF)), account;
+    struct reader r = reader_of(off.value);
+    int64_t off_ms = (int64_t)read_u64(&r);
+    *at_ms = 0;
+    if (off.version <= find_item(rows, slice_str(USER_CUT)).version ||
+        read_u8(&r) == OFF_LEFT_DIRECTORY)
+        return 0;
+    int err = db_get(txn->task, txn->txn.stream, slice_str(USER_ACCOUNT), &account);
+    /* An account that was imported as deactivated has never had access. */
+    if (err == 0 && account.version != off.version) *at_ms = off_ms;
+    return err;
+}
+
+/* Make `txn` end the user's sessions and tokens, if the change of activation calls for that. */
+static int put_logout(struct db_txn *txn, const struct user_state *state, bool *logs_out)
+{
+    struct slice rows;
+    int64_t at_ms = env_wall_ms(txn->task->env);
+    int err = access_rows_get(txn->task, txn->txn.stream, &rows, NULL);
+    if (err == ERR_NO_STREAM) err = 0;
+    if (err == 0 && !state->deactivates) err = find_missed_logout(txn, rows, &at_ms);
+    *logs_out = at_ms != 0;
+    if (err != 0 || !*logs_out) return err;
+    if (slice_starts(txn->txn.stream, USER_STREAM BOT_ID)) err = bot_revoke_url(txn);
+    return err != 0 ? err : identity_put_logout(txn, rows, at_ms);
+}
+
+/* Commit a copy of `given`, so that a conflict can be retried. Returns ERR_REJECTED only for that.
+ */
+static int try_commit(struct db_txn *given, const struct user_state *state)
+{
+    struct db_txn *txn = db_txn_copy(given);
+    bool logs_out = false;
+    int err = state->fences ? put_logout(txn, state, &logs_out) : 0;
+    if (err != 0) return err;
+    err = intent_commit(
+        txn, (struct intent){.kind = state->fences ? &ACTIVATION_INTENT : &DIRECTORY_INTENT});
+    if (err == ERR_REJECTED && txn->outcome.failed >= given->txn.checks_count) return err;
+    given->outcome = txn->outcome;
+    if (err == ERR_REJECTED) return 0;
+    return err == 0 && logs_out ? identity_finish_logout(txn) : err;
+}
 
 int user_state_commit(struct db_txn *txn, const struct user_state *state)
 {
@@ -66,7 +116,7 @@ int user_state_commit(struct db_txn *txn, const struct user_state *state)
     }
     /* Bump the profile version, so that the user's devices reload the profile. */
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
-    const struct intent intent = {.kind = state->fences ? &ACTIVATION_INTENT : &DIRECTORY_INTENT};
     txn->decisive = true;
-    return intent_commit(txn, intent);
+    int err = RETRY_CONFLICTS(txn->task, try_commit(txn, state));
+    return err != 0 ? err : txn->outcome.status;
 }

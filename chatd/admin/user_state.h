@@ -16,6 +16,7 @@ struct user_state {
     /* The change hides or shows the user's encryption devices, so the rosters of their encrypted
      * chats must be updated. */
     bool fences;
+    bool deactivates; /* The user's sessions and tokens end for good, as with identity_log_out. */
     /* Replace the time at which a guest's access ends. If `guest_until_ms` is 0, it never does. */
     bool sets_guest_until;
     int64_t guest_until_ms;

@@ -15,6 +15,47 @@
 #include "chatd/db/user_codec.h"
 #include "chatd/live/key_logins.h"
 #include "log/base/bytes.h"
+#include "log/base/level.h"
+
+enum { DAY_MS = 24 * 3600 * 1000 };
+
+const char *const TOKEN_SCOPE_NAMES[SCOPES] = {"all", "post"};
+
+static bool is_limited(struct token_limits limits)
+{
+    return limits.scope != SCOPE_ALL || limits.days != 0;
+}
+
+bool token_limits_supported(struct task *task, struct token_limits limits)
+{
+    return !is_limited(limits) || client_level(task->client) >= LEVEL_TOKEN_LIMITS;
+}
+
+int bot_read_limits(struct task *task, struct bot *bot)
+{
+    struct slice stream = db_name(task, USER_STREAM, bot->id), tokens;
+    struct item_view item;
+    struct device_value token = {0};
+    int err = db_get(task, stream, slice_str(USER_TOKEN_LIMITS), &item);
+    if (err != 0 || item.version == 0) return err;
+    struct reader r = reader_of(item.value);
+    bot->limits.scope = (enum token_scope)read_bounded(&r, SCOPES - 1);
+    bot->limits.days = (uint32_t)read_bounded(&r, TOKEN_DAYS_MAX);
+    err = r.failed ? ERR_CORRUPT : db_list(task, stream, slice_str(USER_BROWSER), 1, &tokens);
+    if (err == 0 && next_item(&tokens, &item)) err = device_decode(item.value, &token);
+    bot->until_ms = token.until_ms;
+    return err;
+}
+
+static void put_limits(struct db_txn *txn, struct token_limits limits)
+{
+    struct buf *value = task_buf(txn->task);
+    if (is_limited(limits)) {
+        buf_varint(value, limits.scope);
+        buf_varint(value, limits.days);
+    }
+    db_set_or_drop(txn, slice_str(USER_TOKEN_LIMITS), buf_bytes(value));
+}
 
 /* Store the hash of a new secret, and set bot->token. */
 static void put_token(struct db_txn *txn, struct bot *bot, bool webhook)
@@ -32,9 +73,28 @@ static void put_token(struct db_txn *txn, struct bot *bot, bool webhook)
         buf_slice(value, bot->chat);
         db_set(txn, slice_str(USER_HOOK), buf_bytes(value));
     } else {
-        device_encode(&(struct device_value){.last_ms = now_ms, .first_ms = now_ms}, value);
+        bot->until_ms = bot->limits.days == 0 ? 0 : now_ms + (int64_t)bot->limits.days * DAY_MS;
+        device_encode(&(struct device_value){.last_ms = now_ms,
+                                             .first_ms = now_ms,
+                                             .until_ms = bot->until_ms,
+                                             .post_only = bot->limits.scope == SCOPE_POST},
+                      value);
         db_set(txn, db_name(task, USER_BROWSER, slice_str(hash)), buf_bytes(value));
+        put_limits(txn, bot->limits);
     }
+}
+
+/* USER_HOOK also names the webhook's group, so it stays, with a secret that nobody learns. */
+int bot_revoke_url(struct db_txn *txn)
+{
+    struct bot bot = {.id = slice_from(txn->txn.stream, strlen(USER_STREAM))};
+    struct item_view hook;
+    struct slice hash;
+    int err = db_get(txn->task, txn->txn.stream, slice_str(USER_HOOK), &hook);
+    if (err != 0 || hook.version == 0) return err;
+    err = hook_decode(hook.value, &hash, &bot.chat);
+    if (err == 0) put_token(txn, &bot, true);
+    return err;
 }
 
 static void put_owner(struct db_txn *txn, struct slice owner)

@@ -23,18 +23,39 @@ extern const struct intent_kind BOT_SETUP_INTENT, BOT_REMOVAL_INTENT;
 
 enum { BOT_ID_BYTES = 4 + 15 };
 
+enum { TOKEN_DAYS_MAX = 3650 };
+enum token_scope { SCOPE_ALL, SCOPE_POST, SCOPES };
+extern const char *const TOKEN_SCOPE_NAMES[SCOPES];
+
+/* The limits of a bot's tokens. A zeroed struct means none. They are stored with the bot, as two
+ * varints in USER_TOKEN_LIMITS, so that a new token is no more powerful than the old one. */
+struct token_limits {
+    enum token_scope scope;
+    uint32_t days; /* Each token's lifetime, or 0 for no expiry. */
+};
+#define WHY_NO_TOKEN_LIMITS "a token cannot be limited until the cluster's upgrade is finished"
+/* Whether the cluster can enforce these limits. Version 0.5 would ignore them. */
+bool token_limits_supported(struct task *task, struct token_limits limits);
+
 /* The id and token that these functions return are in the task's memory, and are also C strings. */
 struct bot {
     struct slice id, name;
     struct slice owner; /* Empty if no user owns the bot, as when an operator created it. */
     struct slice chat;  /* The group of an incoming webhook. Empty for other bots. */
     struct slice token; /* The login token, or for a webhook, the last segment of its URL. */
-    bool mentions;      /* Whether mentions in an incoming webhook's messages notify users. */
-    bool provisional;   /* The bot is removed again unless bot_settle keeps it. */
+    struct token_limits limits; /* Those of the next token. */
+    int64_t until_ms;           /* When the token expires, or 0. */
+    bool mentions;    /* Whether mentions in an incoming webhook's messages notify users. */
+    bool provisional; /* The bot is removed again unless bot_settle keeps it. */
 };
 
-/* Create a bot from the `name`, `owner`, `chat`, `mentions` and `provisional` fields, and fill in
- * `id` and `token`. */
+/* Read the `limits` and `until_ms` of bot->id. Call this before bot_renew or bot_adopt. */
+MUST_CHECK int bot_read_limits(struct task *task, struct bot *bot);
+/* Make `txn`, which is on a bot's stream, invalidate the URL of its webhook, if it has one. */
+MUST_CHECK int bot_revoke_url(struct db_txn *txn);
+
+/* Create a bot from the `name`, `owner`, `chat`, `limits`, `mentions` and `provisional` fields, and
+ * fill in `id`, `token` and `until_ms`. */
 MUST_CHECK int bot_create(struct task *task, struct bot *bot);
 /* Issue a new token for bot->id. This revokes the old token and closes the connections that use
  * it. */

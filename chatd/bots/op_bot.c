@@ -27,12 +27,18 @@ static int check_bot_id(struct rpc *rpc)
 
 static int op_bot_add(struct rpc *rpc)
 {
-    struct bot bot = {.name = text_trim_name(arg_text(rpc->args, "name")), .owner = rpc->user};
+    struct bot bot = {.name = text_trim_name(arg_text(rpc->args, "name")),
+                      .owner = rpc->user,
+                      .limits = {(enum token_scope)arg_choice(rpc->args, "scope"),
+                                 (uint32_t)arg_number(rpc->args, "days")}};
+    if (!token_limits_supported(rpc->task, bot.limits))
+        return rpc_fail(rpc, FAULT_DENIED, WHY_NO_TOKEN_LIMITS);
     int err = rpc_audit(rpc, slice_str(""), bot.name);
     if (err == 0) err = bot_create(rpc->task, &bot);
     if (err != 0) return err;
     out_key_string(rpc->reply, "u", bot.id);
     out_key_string(rpc->reply, "token", bot.token);
+    if (bot.until_ms != 0) out_key_uint(rpc->reply, "until", (uint64_t)bot.until_ms);
     return 0;
 }
 
@@ -79,6 +85,7 @@ static int op_bot_adopt(struct rpc *rpc)
         .id = arg_text(rpc->args, "user"), .owner = rpc->user, .chat = arg_text(rpc->args, "c")};
     int err = check_adopter(rpc, bot.chat);
     if (err == 0) err = check_suspended(rpc, &bot);
+    if (err == 0) err = bot_read_limits(rpc->task, &bot);
     if (err == 0) err = rpc_audit(rpc, bot.id, bot.chat);
     if (err == 0 && bot.chat.len == 0) err = bot_hide_history(rpc->task, bot.id, rpc->user);
     if (err == 0) err = bot_adopt(rpc->task, &bot);
@@ -98,9 +105,18 @@ const struct op_row BOT_OPS[] = {
      .precheck = check_name,
      .flags = OP_ORG_ADMIN,
      .does = "Creates a [bot](PROTOCOL.md#bots). For administrators of the organization.",
-     .fields = FIELDS(REQUIRED("name", STRING, "its display name", .max = ACCOUNT_NAME_BYTES_MAX)),
+     .fields =
+         FIELDS(REQUIRED("name", STRING, "its display name", .max = ACCOUNT_NAME_BYTES_MAX),
+                OPTIONAL("scope", CHOICE,
+                         "`all` (the default), or `post` for a token that is [limited to "
+                         "posting](PROTOCOL.md#limiting-a-token)",
+                         CHOICES(TOKEN_SCOPE_NAMES)),
+                OPTIONAL("days", INT,
+                         "the token expires after this many days; default 0, which means never",
+                         .max = TOKEN_DAYS_MAX)),
      .answers = FIELDS(ALWAYS("u", "user", "the bot"),
-                       ALWAYS("token", "string", "its token, returned only once")),
+                       ALWAYS("token", "string", "its token, returned only once"),
+                       MAYBE("until", "time", "when the token expires")),
      .example = "{\"name\":\"Build bot\"}",
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
 
@@ -121,6 +137,7 @@ const struct op_row BOT_OPS[] = {
      .run = op_bot_adopt,
      .precheck = check_bot_id,
      .does = "Takes over a [suspended](PROTOCOL.md#bots) webhook or bot, and replaces its secret. "
+             "A new token has the scope and lifetime of the old one. "
              "A webhook can be adopted by the owner and admins of its group. Other bots can be "
              "adopted by administrators of the organization. Such a bot leaves the private groups "
              "that the caller is not in, and loses access to all earlier messages that the caller "

@@ -358,7 +358,8 @@ static int look_up_by_email(struct rpc *rpc, struct slice bot, struct slice addr
 /* Set *bot to the token's bot. Returns ERR_PERM unless the token belongs to an active bot. */
 static int authenticate(struct rpc *rpc, struct slice token, struct slice *bot)
 {
-    struct permit permit = {.credential.kind = CREDENTIAL_BROWSER};
+    /* All of CHAT_METHODS only post. */
+    struct permit permit = {.credential = {.kind = CREDENTIAL_BROWSER, .accept_post_only = true}};
     struct slice secret;
     if (!cookie_read(token, bot, &secret) || !id_is_bot(*bot)) return ERR_PERM;
     secret_hash(secret, permit.credential.mark);

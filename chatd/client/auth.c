@@ -5,11 +5,13 @@
 #include "chatd/client/auth.h"
 
 #include <openssl/evp.h>
+#include <openssl/hmac.h>
 #include <openssl/x509.h>
 #include <stdlib.h>
 
 #include "chatd/proto/json.h"
 #include "chatd/proto/jwt.h"
+#include "log/base/bytes.h"
 #include "log/base/pack.h"
 
 enum { NOT_BEFORE_LEEWAY_MS = 60 * 1000 }; /* The clocks of the issuer and the server differ. */
@@ -75,15 +77,20 @@ static const char *key_load(const struct auth_key *given, struct key *out)
                : "RS256 needs an RSA key";
 }
 
-/* A public key is hashed as DER, so that the layout of its PEM file does not matter. */
+/* A public key is hashed as DER, so that the layout of its PEM file does not matter. The
+ * fingerprint is stored, so it must reveal nothing about a secret. */
 static struct auth_signer signer_of(const struct auth *auth, const struct jwt_key *key)
 {
+    static const uint8_t PURPOSE[] = "fingerprint";
+    uint8_t mac[EVP_MAX_MD_SIZE];
     const char *rules[] = {key->id, auth->issuer, auth->audience};
     unsigned char *der = NULL;
     int len = key->pkey == NULL ? 0 : i2d_PUBKEY(key->pkey, &der);
     CHECK(len >= 0);
     struct slice bytes = key->pkey == NULL ? key->secret : (struct slice){der, (size_t)len};
-    struct auth_signer signer = {.key = hash64(bytes) | 1};
+    CHECK(HMAC(EVP_sha256(), bytes.data, (int)bytes.len, PURPOSE, sizeof(PURPOSE) - 1, mac, NULL) !=
+          NULL);
+    struct auth_signer signer = {.key = get_u64(mac) | 1};
     OPENSSL_free(der);
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++)
         signer.rules = hash64_seed(slice_str(rules[i] == NULL ? "" : rules[i]), signer.rules);
@@ -244,6 +251,14 @@ enum auth_trust auth_recheck(const struct auth *auth, struct auth_signer signer,
         trust = AUTH_RULES_CHANGED;
     }
     return trust;
+}
+
+bool auth_has_key(const struct auth *auth, uint64_t key, bool restricted)
+{
+    for (size_t i = 0; auth != NULL && i < auth->keys_count; i++)
+        if (auth->keys[i].signer.key == key && (restricted || !auth->keys[i].restricted))
+            return true;
+    return false;
 }
 
 bool auth_device(struct slice token, char device[ID_BYTES_MAX + 1])

@@ -40,7 +40,7 @@ struct auth_config {
 
 /* Identifies the key that verified a token, across configuration reloads. */
 struct auth_signer {
-    uint64_t key;   /* A hash of the key; 0 if the credential is not a JWT. */
+    uint64_t key;   /* The key's fingerprint; 0 if the credential is not a JWT. */
     uint64_t rules; /* A hash of the key's id, the issuer and the audience. */
 };
 
@@ -75,6 +75,9 @@ enum auth_trust {
 /* Check whether a token that was accepted earlier, with this signer and `restricted` in its claims,
  * is still trusted. `auth` is NULL if no key is configured. */
 enum auth_trust auth_recheck(const struct auth *auth, struct auth_signer signer, bool restricted);
+/* Whether a key with this fingerprint (auth_signer.key) is configured. Unless `restricted` is set,
+ * it must be an unrestricted key. `auth` may be NULL. */
+bool auth_has_key(const struct auth *auth, uint64_t key, bool restricted);
 
 /* The device that token names, whoever signed it: to say hello with. False: none. */
 bool auth_device(struct slice token, char device[ID_BYTES_MAX + 1]);

@@ -238,6 +238,21 @@ void db_append(struct db_txn *txn, struct txn_record record)
     TXN_ADD(txn, records, record);
 }
 
+struct db_txn *db_txn_copy(const struct db_txn *txn)
+{
+    struct db_txn *copy = db_txn(txn->task, txn->txn.stream);
+    const struct txn *from = &txn->txn;
+    CHECK(from->advances_count == 0 && from->erases_count == 0 && from->producer.len == 0);
+    copy->decisive = txn->decisive;
+    for (unsigned i = 0; i < from->checks_count; i++)
+        db_check(copy, from->checks[i]);
+    for (unsigned i = 0; i < from->sets_count; i++)
+        db_put(copy, from->sets[i]);
+    for (unsigned i = 0; i < from->records_count; i++)
+        db_append(copy, from->records[i]);
+    return copy;
+}
+
 struct pending_commit {
     struct client_txn request;
     struct db_txn *txn;

@@ -75,6 +75,8 @@ struct db_txn {
     struct buf checks, sets, advances, erases, records;
 };
 struct db_txn *db_txn(struct task *task, struct slice stream);
+/* Start a transaction with the checks, writes and records of `txn`. */
+struct db_txn *db_txn_copy(const struct db_txn *txn);
 
 /* Add a condition that must hold at the commit point. */
 void db_check(struct db_txn *txn, struct txn_check check);

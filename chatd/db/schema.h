@@ -343,6 +343,8 @@ enum { OFF_LEFT_DIRECTORY = 1 };
 #define USER_HOOK "hook" /* An incoming webhook: the hash of its secret, and its group. */
 /* Present if the webhook's mentions notify users. A prefix scan for USER_HOOK also returns it. */
 #define USER_HOOK_MENTIONS "hook.mentions"
+/* The limits that the bot's next token gets (struct token_limits). Absent if there are none. */
+#define USER_TOKEN_LIMITS "token-limits"
 
 /* Notifications (chatd/notify/preferences.h). */
 #define USER_PUSH "push"          /* The preferences for all devices. */

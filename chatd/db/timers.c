@@ -40,6 +40,7 @@ static int decode_header(struct slice value, uint64_t epoch, struct timer *timer
         timer->fired_ms = (int64_t)read_bounded(&r, INT64_MAX / 2);
         timer->posted = read_bounded(&r, 1);
     }
+    timer->source = source_decode(&r);
     if (timer->epoch != epoch && timer->chat.len > 0 && timer->error.len == 0 && !timer->posted) {
         timer->state = TIMER_REFUSED;
         timer->error = slice_str("RESTORED");
@@ -135,10 +136,12 @@ static void encode_header(const struct timer *timer, struct buf *out)
     buf_u64(out, timer->origin);
     buf_slice(out, timer->error);
     buf_slice(out, timer->chat);
-    if (!timer_repeats(timer)) return;
-    recurrence_encode(&timer->repeat, out);
-    buf_varint(out, (uint64_t)timer->fired_ms);
-    buf_varint(out, timer->posted);
+    if (timer_repeats(timer)) {
+        recurrence_encode(&timer->repeat, out);
+        buf_varint(out, (uint64_t)timer->fired_ms);
+        buf_varint(out, timer->posted);
+    }
+    source_encode(&timer->source, out);
 }
 
 struct db_txn *timer_txn(struct task *task, const struct timers *timers, const struct timer *timer,
@@ -195,7 +198,19 @@ static int finish_timers(struct task *task, const struct intent *intent)
 
 const struct intent_kind TIMERS_INTENT = {"timers", .run = finish_timers};
 
-static int try_hold(struct task *task, struct slice user, seq_t last)
+bool timer_hold(struct timer *timer)
+{
+    bool pending = timer->state == TIMER_WAITING || timer->state == TIMER_FIRING;
+    bool has_notice = timer->chat.len > 0 && timer->text.len > 0;
+    if (has_notice) timer->text.len = 0;
+    if (!pending) return has_notice;
+    bool maybe_sent = timer->state == TIMER_FIRING && timer->chat.len > 0;
+    timer->error = slice_str(maybe_sent ? "UNKNOWN" : "LOGOUT");
+    timer->state = TIMER_REFUSED;
+    return true;
+}
+
+static int try_hold(struct task *task, struct slice user, seq_t last, struct grant_source kept)
 {
     struct timers *timers;
     bool held = false;
@@ -204,21 +219,15 @@ static int try_hold(struct task *task, struct slice user, seq_t last)
         struct timer *timer = &timers->slots[slot];
         if (timer->chat.len == 0) continue;
         held = true;
-        if (timer->order >= last) continue;
-        bool pending = timer->state == TIMER_WAITING || timer->state == TIMER_FIRING;
-        if (pending) {
-            timer->error = slice_str(timer->state == TIMER_WAITING ? "LOGOUT" : "UNKNOWN");
-            timer->state = TIMER_REFUSED;
-        }
+        if (timer->order >= last || source_same_session(timer->source, kept)) continue;
         err = timer_read_content(task, timers, timer);
-        if (err != 0 || (!pending && timer->text.len == 0)) continue;
-        timer->text.len = 0;
-        err = db_commit(timer_txn(task, timers, timer, TIMER_CONTENT));
+        if (err == 0 && timer_hold(timer))
+            err = db_commit(timer_txn(task, timers, timer, TIMER_CONTENT));
     }
     return err == 0 && held ? timers_wake(task, user) : err;
 }
 
-int timers_hold(struct task *task, struct slice user, seq_t last)
+int timers_hold(struct task *task, struct slice user, seq_t last, struct grant_source kept)
 {
-    return RETRY_CONFLICTS(task, try_hold(task, user, last));
+    return RETRY_CONFLICTS(task, try_hold(task, user, last, kept));
 }

@@ -19,6 +19,7 @@
 #define CHATD_DB_TIMERS_H_
 
 #include "chatd/db/outbox/intent.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/proto/recurrence.h"
 
 extern const struct intent_kind TIMERS_INTENT;
@@ -47,8 +48,9 @@ struct timer {
     uint64_t order; /* Timers with the same time fire in this order. */
     /* A hash of the request that created the timer; used as the idempotency key. */
     uint64_t origin;
-    struct slice error; /* Why the message was refused. */
-    struct slice chat;  /* Empty for a reminder. */
+    struct slice error;         /* Why the message was refused. */
+    struct slice chat;          /* Empty for a reminder. */
+    struct grant_source source; /* The credential that last changed the timer. */
 
     /* Only for a series. */
     struct recurrence repeat;
@@ -94,10 +96,14 @@ void timers_announce(struct task *task, struct slice user);
 struct slice timer_shard_stream(unsigned shard, char out[SCHEMA_NAME_BYTES]);
 /* Make the timer job check the user's timers now. Call this after changing the timers. */
 MUST_CHECK int timers_wake(struct task *task, struct slice user);
-/* Mark all of the user's scheduled messages as refused, so the user decides whether to send them.
- * Also remove each message's custom failure notice (`text`), because an intruder may have written
- * it. Messages that were scheduled after the record `last` are skipped. */
-MUST_CHECK int timers_hold(struct task *task, struct slice user, seq_t last);
+/* Mark the timer as refused if it is pending, so that the user decides whether it fires. Also
+ * remove a message's custom failure notice (`text`), because an intruder may have written it.
+ * Returns whether the timer has changed. Its content must be loaded. */
+bool timer_hold(struct timer *timer);
+/* Hold the user's scheduled messages. Those that were scheduled after the record `last`, or by the
+ * session `kept`, are skipped. */
+MUST_CHECK int timers_hold(struct task *task, struct slice user, seq_t last,
+                           struct grant_source kept);
 
 /* Whether REMINDER_BOT posted this event for the user. Such an event counts as the user's own
  * data. */

@@ -296,6 +296,9 @@ static int op_file_get(struct rpc *rpc)
 {
     struct slice id = arg_text(rpc->args, "id"), chat = arg_text(rpc->args, "c");
     struct file file;
+    /* Uploads and downloads are both authorized by this operation. */
+    if (rpc_session(rpc)->access.post_only && !arg_flag(rpc->args, "upload"))
+        return rpc_fail(rpc, FAULT_DENIED, "%s", refusal_text(REFUSAL_POST_ONLY));
     int err = file_id_valid(id) ? file_read(rpc->task, id, &file) : ERR_NOT_FOUND;
     if (err == 0) {
         if (chat.len == 0) chat = file.chat;
@@ -356,6 +359,7 @@ static int op_me_files(struct rpc *rpc)
 const struct op_row FILE_OPS[] = {
     {.name = "file.new",
      .run = op_file_new,
+     .flags = OP_POSTS,
      .allow = ALLOW_UPLOADERS,
      .does = "Creates a file in a chat. Upload the file's content afterwards over HTTP; see "
              "[Files](PROTOCOL.md#files). `POST /v1/files` calls this operation for you.",
@@ -386,7 +390,7 @@ const struct op_row FILE_OPS[] = {
      .answer = "{\"id\":\"f27badc983df1780b60c2b3fa9d3a19a0\",\"until\":1790086400123}"},
 
     {.name = "file.get",
-     .flags = OP_REPEATABLE,
+     .flags = OP_REPEATABLE | OP_POSTS,
      .guards = GUARD_OWN_MUTE,
      .run = op_file_get,
      .allow = ALLOW_MEMBERS,

@@ -101,7 +101,7 @@ static int op_file_put(struct rpc *rpc)
 
 const struct op_row FILE_PUT_OPS[] = {
     {.name = "file.put",
-     .flags = OP_REPEATABLE,
+     .flags = OP_REPEATABLE | OP_POSTS,
      /* may_upload rejects silenced users itself. It checks access first, so a former member gets
       * 404 even while silenced. */
      .guards = GUARD_OWN_MUTE,

@@ -41,6 +41,7 @@ static void check_done(struct permit *permit, int err)
     admission->access.version = permit->user.version;
     admission->access.factor = permit->user.factor;
     admission->access.leases = permit->user.leases;
+    admission->access.post_only = permit->user.post_only;
     struct slice user = slice_from(admission_stream(admission), strlen(USER_STREAM));
     admission->checked(admission, err,
                        err == ERR_PERM ? refusal_text_for(permit->refusal, user) : NULL);
@@ -65,6 +66,7 @@ void access_check(struct admission *admission, struct worker *worker, struct sli
     memcpy(credential->device, device.data, device.len);
     memcpy(credential->mark, claims->mark, sizeof(credential->mark));
     credential->issued_ms = claims->iat_ms;
+    credential->expires_ms = claims->exp_ms;
     credential->restricted = claims->restricted;
     credential->signer = claims->signer;
     admission->access.credential = *credential;

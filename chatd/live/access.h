@@ -33,6 +33,7 @@ struct access {
     struct credential credential;
     struct client_tail *owner_tail; /* Follows the bot owner's stream; NULL for other users. */
     bool owner_by_rank; /* The bot has access only while its owner is an administrator. */
+    bool post_only;     /* Only operations with OP_POSTS are allowed. */
     int64_t first_ms;   /* When the device was first seen. */
     uint64_t version;   /* The version of the user's stream when access was last checked. */
     uint64_t written;   /* The last known version of the device's attribute, or 0. */

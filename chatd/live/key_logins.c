@@ -60,8 +60,8 @@ static int try_sweep(struct task *task, const struct sweep *sweep)
     err = access_rows_get(task, db_name(task, USER_STREAM, sweep->user), &stored, NULL);
     if (err != 0 && err != ERR_NO_STREAM) return err;
     /* Leave out the USER_OFF row, which marks a deactivated user. With that row, permit_validate
-     * could report the deactivation instead of a revoked login. Deactivation itself removes no
-     * devices, because it is reversible. */
+     * could report the deactivation instead of a revoked login. The row itself removes no
+     * devices, because a suspension by the directory is reversible. */
     for (struct item_view item; next_item(&stored, &item);)
         if (!slice_is(item.key, USER_OFF)) item_encode(&item, rows);
     buf_put(rows, sweep->uncommitted.data, sweep->uncommitted.len);

@@ -27,6 +27,8 @@ const char *refusal_text(enum refusal refusal)
 
 const char *refusal_text_for(enum refusal refusal, struct slice user)
 {
+    if (refusal == REFUSAL_EXPIRED && id_is_bot(user))
+        return "this bot token has expired: `parley bot token` creates a new one";
     if (refusal != REFUSAL_ENDED || !id_is_bot(user)) return refusal_text(refusal);
     return "this bot token was replaced or is incorrect: `parley bot token` creates a new one";
 }
@@ -81,7 +83,7 @@ static int64_t browser_until_ms(const struct permit *permit, const struct item_v
 {
     struct device_value browser;
     if (device_decode(row->value, &browser) != 0) return 1;
-    if (browser.token.len == 0) return 0;
+    if (browser.token.len == 0) return browser.until_ms;
     return browser.first_ms + (int64_t)permit->state.worker->front->config->oidc.days * DAY_MS;
 }
 
@@ -98,12 +100,17 @@ static enum refusal check_credential(struct permit *permit)
     bool browser = credential->kind == CREDENTIAL_BROWSER;
     bool signed_in =
         browser && access_row_find(rows, USER_BROWSER, slice_str(credential->mark), &own);
+    /* A deactivation also revokes the credential, but clients must learn the cause. */
+    if (find_item(rows, slice_str(USER_OFF)).key.len > 0) return REFUSAL_OFF;
     while (next_item(&rows, &item)) {
         enum refusal refusal = permit_revokes(&item, credential, own.version);
         if (refusal != REFUSAL_NONE) return refusal;
     }
     if (!browser) return REFUSAL_NONE;
     if (!signed_in) return REFUSAL_ENDED;
+    struct device_value session;
+    permit->user.post_only = device_decode(own.value, &session) == 0 && session.post_only;
+    if (permit->user.post_only && !credential->accept_post_only) return REFUSAL_POST_ONLY;
     permit->user.until_ms = browser_until_ms(permit, &own);
     return expired(permit, permit->user.until_ms) ? REFUSAL_EXPIRED : REFUSAL_NONE;
 }

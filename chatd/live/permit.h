@@ -37,7 +37,11 @@ struct credential {
     struct auth_signer signer;
     enum credential_kind kind;
     bool restricted; /* The JWT's signing key is not allowed to sign for Parley accounts or bots. */
+    /* A bot token that is limited to posting is refused, unless the caller sets this and then
+     * enforces that limit. */
+    bool accept_post_only;
     int64_t issued_ms;              /* When the token was issued; 0 if unknown. */
+    int64_t expires_ms;             /* When a JWT expires. */
     char mark[AUTH_MARK_BYTES + 1]; /* The hash of the token or cookie; empty if unknown. */
     char device[ID_BYTES_MAX + 1];
 };
@@ -60,6 +64,7 @@ struct credential {
     X(KEY, "the key that signed this token is not allowed to sign for accounts or bots", false) \
     X(SUSPENDED, "this bot is suspended because its owner lost access; an admin can adopt it",  \
       false)                                                                                    \
+    X(POST_ONLY, "this token is limited to posting messages and files over HTTP", false)        \
     X(CHAT, "no such chat, or the user cannot read the message", false)                         \
     X(CHECK, "the target of this action no longer exists", false)
 
@@ -123,6 +128,7 @@ struct permit {
         uint64_t version; /* The rows are at least as new as this stream version. */
         int64_t until_ms; /* When the credential expires; 0 if it does not. */
         bool admin;       /* The user is an administrator of the organization. */
+        bool post_only;   /* The credential is a bot token that is limited to posting. */
         struct factor_state factor;
         struct leases leases; /* For a bot, those of its owner. */
     } user;

@@ -163,6 +163,15 @@ static int op_user_reset(struct rpc *rpc)
 
 /* ---- POST /v1/reset ---- */
 
+static int log_in(struct rpc *rpc, struct db_txn *txn, const struct reset_link *link,
+                  struct browser_login login)
+{
+    login.otp = arg_text(rpc->args, "otp");
+    login.reset_factor = link->factor;
+    db_put(txn, reset_links_invalidate(rpc->task));
+    return identity_change_credentials(rpc, txn, &login, &(unsigned){0});
+}
+
 /* Set the new password and log the browser in. *login is the account's login. An empty *login means
  * that the account has none yet, so this function also sets the login from the request. */
 static int set_password(struct rpc *rpc, struct db_txn *txn, const struct reset_link *link,
@@ -185,18 +194,13 @@ static int set_password(struct rpc *rpc, struct db_txn *txn, const struct reset_
     if (err == 0 && new_login) err = login_resolve(task, *login, name, &stream);
     if (err == 0 && new_login) err = login_claim(task, *login, stream, user);
     if (err != 0) return err;
-    db_put(txn, reset_links_invalidate(task));
     db_set(txn, slice_str(USER_PASSWORD), hash);
     if (new_login) {
         db_if_absent(txn, slice_str(USER_PASSWORD));
         db_set(txn, stream, *login);
         db_put(txn, login_confirm(stream, *login, confirm));
     }
-    return browser_log_in(rpc, txn,
-                          (struct browser_login){.how = "by a link that sets a password",
-                                                 .exclusive = true,
-                                                 .otp = arg_text(rpc->args, "otp"),
-                                                 .reset_factor = link->factor});
+    return log_in(rpc, txn, link, (struct browser_login){.how = "by a link that sets a password"});
 }
 
 /* Redeem a reset link for an LDAP-managed account. No password is set: the link and the company
@@ -206,13 +210,9 @@ static int use_company_password(struct rpc *rpc, struct db_txn *txn, const struc
     int err = ldap_check_user(rpc, link->user, slice_str(""), arg_text(rpc->args, "password"));
     if (err == ERR_NOT_FOUND) return rpc_fail(rpc, FAULT_AUTH, "the company password is incorrect");
     if (err != 0) return err;
-    db_put(txn, reset_links_invalidate(rpc->task));
-    return browser_log_in(rpc, txn,
-                          (struct browser_login){.how = "by a reset link and an LDAP password",
-                                                 .exclusive = true,
-                                                 .by_ldap = true,
-                                                 .otp = arg_text(rpc->args, "otp"),
-                                                 .reset_factor = link->factor});
+    return log_in(
+        rpc, txn, link,
+        (struct browser_login){.how = "by a reset link and an LDAP password", .by_ldap = true});
 }
 
 /* Redeem a reset link. A request without a password only validates the link, which the web client
@@ -224,23 +224,14 @@ static int route_reset(struct rpc *rpc)
     struct item_view login, managed = {0};
     struct db_txn *txn = NULL;
     int err = reset_link_redeem(rpc->task, arg_text(rpc->args, "code"), &link, &txn);
-    /* Remove all passkeys. An impostor may have signed up with this user's email address and added
-     * some. */
-    unsigned no_new_passkey = err == 0 ? txn->txn.checks_count : 0;
-    if (err == 0) err = account_drop_passkeys(txn);
     if (err == 0) err = db_list(rpc->task, txn->txn.stream, slice_str(LOGIN_NAMES), 1, &rows);
     (void)next_item(&rows, &login);
     if (err == 0) err = db_get(rpc->task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
     if (err == 0 && arg_text(rpc->args, "password").len > 0) {
-        err = identity_record_recovery(txn, link.user);
-        if (err == 0)
-            err = managed.version != 0 ? use_company_password(rpc, txn, &link)
-                                       : set_password(rpc, txn, &link, &login.value);
-        if (err == 0) err = identity_finish_recovery(txn);
+        err = managed.version != 0 ? use_company_password(rpc, txn, &link)
+                                   : set_password(rpc, txn, &link, &login.value);
         if (err == 0 && login.key.len == 0) confirm_send_first(rpc, link.user);
     }
-    if (err == ERR_NOT_FOUND && txn != NULL && txn->outcome.failed == no_new_passkey)
-        return rpc_fail(rpc, FAULT_RATE, "a passkey was added at the same time: try again");
     if (err == ERR_NOT_FOUND) return rpc_refuse(rpc, (struct fault){.kind = FAULT_RESET});
     if (err == ERR_EXISTS) return rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN});
     if (err != 0) return err;

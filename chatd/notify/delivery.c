@@ -6,6 +6,7 @@
 #include <utlist.h>
 
 #include "chatd/db/access_rows.h"
+#include "chatd/live/source.h"
 #include "chatd/notify/browser.h"
 #include "chatd/notify/fcm.h"
 #include "chatd/notify/subscribers.h"
@@ -309,18 +310,16 @@ static void provider_answered(struct outgoing_request *request)
 
 /* Build the provider's request. Returns ERR_BUSY while the FCM token is being fetched, or
  * ERR_NOT_FOUND if there is no key for the provider. */
-static int write_request(struct delivery *delivery)
+static int write_request(struct delivery *delivery, const struct subscription *to,
+                         const struct news *news)
 {
     struct deliveries *deliveries = delivery->deliveries;
     const struct front_apps *apps = &deliveries->worker->front->config->apps;
     char topic[NOTICE_TOPIC_BYTES + 1];
-    struct subscription to;
     struct slice access;
-    CHECK(subscription_decode(buf_bytes(&delivery->value), &to) == 0);
     snprintf(topic, sizeof(topic), "%016llx", (unsigned long long)delivery->topic);
-    news_restrict(delivery->backlog[0].news, deliveries->worker->org.notices);
-    const struct notice notice = {.to = &to,
-                                  .news = delivery->backlog[0].news,
+    const struct notice notice = {.to = to,
+                                  .news = news,
                                   .topic = topic,
                                   .badge = unread_count(delivery->unread),
                                   .now_ms = env_wall_ms(deliveries->worker->env)};
@@ -339,10 +338,26 @@ static int write_request(struct delivery *delivery)
     return 0;
 }
 
+static struct subscription subscription_of(const struct delivery *delivery)
+{
+    struct subscription to;
+    CHECK(subscription_decode(buf_bytes(&delivery->value), &to) == 0);
+    return to;
+}
+
 static void send_request(struct delivery *delivery)
 {
     struct deliveries *deliveries = delivery->deliveries;
-    int err = write_request(delivery);
+    const struct subscription to = subscription_of(delivery);
+    struct news *news = delivery->backlog[0].news;
+    news_restrict(news, deliveries->worker->org.notices);
+    /* Only the application knows whether a user whose token has expired may still read. Version 0.5
+     * did not record the expiry, so its subscriptions count as expired. */
+    bool expired =
+        to.browser.len == 0 && to.source.until_ms <= env_wall_ms(deliveries->worker->env);
+    if (expired) news = news_bare(news);
+    int err = write_request(delivery, &to, news);
+    if (expired) news_release(news);
     if (err == ERR_BUSY) {
         delivery->step = DELIVERY_TOKEN;
         DL_APPEND(deliveries->awaiting_token, delivery);
@@ -396,7 +411,9 @@ static void permit_decided(struct permit *permit, int err)
         err = ERR_PERM;
     }
     permit_end(permit);
-    if (err == 0 && !deliveries->stopped && !is_stale_ring(delivery)) {
+    const struct subscription to = subscription_of(delivery);
+    if (err == 0 && !deliveries->stopped && !is_stale_ring(delivery) &&
+        !source_lost_key(deliveries->worker, &to.source)) {
         send_request(delivery);
         return;
     }
@@ -422,8 +439,7 @@ static void check_permit(struct delivery *delivery)
     const struct news *news = delivery->backlog[0].news;
     struct slice device = slice_from(delivery->key, strlen(USER_PUSH_DEVICE));
     struct permit *permit = &delivery->permit;
-    struct subscription to;
-    CHECK(subscription_decode(buf_bytes(&delivery->value), &to) == 0);
+    const struct subscription to = subscription_of(delivery);
     *permit = (struct permit){
         .done = permit_decided,
         .credential = {.kind = to.browser.len > 0 ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN,

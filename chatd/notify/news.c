@@ -136,15 +136,8 @@ struct news *news_call(struct slice chat, const struct record_view *record)
 
 struct news *news_call_outcome(const struct news *ring, enum news_call outcome)
 {
-    struct news *news = mem_alloc(sizeof(*news));
-    *news = (struct news){.uses = 1,
-                          .call = outcome,
-                          .seq = ring->seq,
-                          .message = ring->seq,
-                          .epoch = ring->epoch,
-                          .time_ms = ring->time_ms};
-    memcpy(news->chat, ring->chat, sizeof(news->chat));
-    memcpy(news->by, ring->by, sizeof(news->by));
+    struct news *news = news_bare(ring);
+    news->call = outcome;
     news_write(news, ring->shown, buf_bytes(&ring->name), buf_bytes(&ring->title));
     return news;
 }
@@ -247,4 +240,21 @@ void news_write(struct news *news, enum org_notices shown, struct slice name, st
 void news_restrict(struct news *news, enum org_notices shown)
 {
     if (!news->withdrawal && shown > news->shown) write_notice(news, shown);
+}
+
+struct news *news_bare(const struct news *news)
+{
+    struct news *bare = mem_alloc(sizeof(*bare));
+    *bare = (struct news){.uses = 1,
+                          .withdrawal = news->withdrawal,
+                          .call = news->call,
+                          .seq = news->seq,
+                          .message = news->message,
+                          .thread = news->thread,
+                          .epoch = news->epoch,
+                          .time_ms = news->time_ms};
+    memcpy(bare->chat, news->chat, sizeof(bare->chat));
+    memcpy(bare->by, news->by, sizeof(bare->by));
+    news_restrict(bare, NOTICES_BARE);
+    return bare;
 }

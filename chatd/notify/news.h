@@ -150,5 +150,7 @@ void news_write(struct news *news, enum org_notices shown, struct slice name, st
 /* Remove the text or the names from the notification, if the organization's setting `shown` has
  * become stricter since news_write. */
 void news_restrict(struct news *news, enum org_notices shown);
+/* Create a copy that has no text and no names, with one reference. */
+struct news *news_bare(const struct news *news);
 
 #endif /* CHATD_NOTIFY_NEWS_H_ */

@@ -5,6 +5,7 @@
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
 #include "chatd/db/conflicts.h"
+#include "chatd/live/source.h"
 #include "chatd/notify/preferences.h"
 #include "chatd/notify/subscribers.h"
 #include "chatd/proto/time_zone.h"
@@ -221,7 +222,8 @@ static int op_push_add(struct rpc *rpc)
     const struct access *access = &rpc_session(rpc)->access;
     struct subscription subscription = {
         .way = (enum notification_channel)arg_choice(rpc->args, "provider"),
-        .made_ms = env_wall_ms(rpc->task->env)};
+        .made_ms = env_wall_ms(rpc->task->env),
+        .source = rpc->source};
     bool app = subscription.way != NOTICE_WEBPUSH;
     if (access_by_browser(access)) subscription.browser = slice_str(access->credential.mark);
     int err = app ? parse_app(rpc, &subscription) : parse_browser(rpc, &subscription);
@@ -275,7 +277,11 @@ static int op_push_get(struct rpc *rpc)
         if (provider_enabled(&rpc->worker->front->config->apps, way))
             out_string(reply, slice_str(NOTICE_CHANNEL_NAMES[way]));
     out_array_end(reply);
-    out_key_bool(reply, "on", find_item(rows, KEY(USER_PUSH_DEVICE, rpc->device)).version != 0);
+    struct subscription own;
+    struct slice stored = find_item(rows, KEY(USER_PUSH_DEVICE, rpc->device)).value;
+    out_key_bool(
+        reply, "on",
+        subscription_decode(stored, &own) == 0 && !source_lost_key(rpc->worker, &own.source));
     out_key_bool(reply, "mail", wants_digests(rows));
     out_key_string(reply, "to", address);
     prefs_write(&prefs, &rpc->worker->org, reply);
@@ -326,8 +332,12 @@ const struct op_row PUSH_OPS[] = {
      .run = op_push_add,
      .does =
          "Subscribes this device to notifications. The subscription lasts until the client "
-         "calls `push.drop`, or until the device is removed or logged out. Repeat the request "
-         "whenever a page or an app starts. A browser passes the fields of its "
+         "calls `push.drop`, or until the device is removed or logged out. With a JWT, it also "
+         "ends when the token's key is removed, and after the token's expiry, notifications have "
+         "no "
+         "`name`, `title` or `text`. Repeat the request "
+         "whenever a page or an app starts, or gets a new token. A browser passes the fields of "
+         "its "
          "`PushSubscription`. A native app passes `provider` and `token`. A notification is an "
          "object that identifies the message by `c`, `s` and `ts`, and a reply's thread by "
          "`th`. In a restored cluster, it has their `epoch`. After `mention.send`, it has `told`, "

@@ -21,10 +21,12 @@ void subscription_encode(const struct subscription *subscription, struct buf *ou
         buf_varint(out, SUBSCRIPTION_ADDRESS_BYTES_MAX + subscription->way);
     buf_slice(out, subscription->address);
     buf_slice(out, subscription->browser);
-    if (subscription->way != NOTICE_WEBPUSH) return;
-    buf_slice(out, subscription->site);
-    buf_put(out, subscription->keys.point, WEBPUSH_POINT_BYTES);
-    buf_put(out, subscription->keys.auth, WEBPUSH_AUTH_BYTES);
+    if (subscription->way == NOTICE_WEBPUSH) {
+        buf_slice(out, subscription->site);
+        buf_put(out, subscription->keys.point, WEBPUSH_POINT_BYTES);
+        buf_put(out, subscription->keys.auth, WEBPUSH_AUTH_BYTES);
+    }
+    source_encode(&subscription->source, out);
 }
 
 int subscription_decode(struct slice value, struct subscription *out)
@@ -47,6 +49,7 @@ int subscription_decode(struct slice value, struct subscription *out)
         memcpy(made.keys.point, point.data, point.len);
         memcpy(made.keys.auth, auth.data, auth.len);
     }
+    made.source = source_decode(&r);
     if (r.failed) return ERR_CORRUPT;
     *out = made;
     return 0;

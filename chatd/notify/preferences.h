@@ -11,7 +11,7 @@
 
 #include "chatd/chat/chat_prefs.h"
 #include "chatd/config/config_notices.h"
-#include "chatd/db/schema.h"
+#include "chatd/db/user_codec.h"
 #include "chatd/live/org.h"
 #include "chatd/notify/notices_stats.h"
 #include "chatd/notify/webpush.h"
@@ -36,7 +36,8 @@ bool provider_enabled(const struct front_apps *apps, enum notification_channel w
  * - Browser: i64 `made_ms`; slices `address`, `browser` and `site`; keys.point; keys.auth.
  * - Native app: i64 `made_ms`; varint (SUBSCRIPTION_ADDRESS_BYTES_MAX + `way`); slices `address`
  *   and `browser`.
- * The varint is larger than the length of any `address`, which tells the two apart. */
+ * The varint is larger than the length of any `address`, which tells the two apart. Both end with
+ * `source`. */
 struct subscription {
     enum notification_channel way;
     int64_t made_ms;
@@ -44,6 +45,7 @@ struct subscription {
     struct slice browser; /* The hash of the owning browser session, if any. */
     struct slice site;    /* The page's origin: https://HOST. */
     struct webpush_keys keys;
+    struct grant_source source; /* The credential that last renewed the subscription. */
 };
 void subscription_encode(const struct subscription *subscription, struct buf *out);
 /* Decode a subscription, or return ERR_CORRUPT. *out points into `value`. */

@@ -36,6 +36,7 @@ static const struct line {
     {"factor.disable", NULL, "removed their authenticator app"},
     {"factor.codes", NULL, "created new recovery codes"},
     {"passkey.add", NULL, "added a passkey"},
+    {"passkey.remove", "by a password change", "removed passkeys by changing their password"},
     {"passkey.remove", "by a reset link", "removed their passkeys with a reset link"},
     {"passkey.remove", NULL, "removed a passkey"},
     {"org.factor", NULL, "set who needs a second factor to: {how}"},

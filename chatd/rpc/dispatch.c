@@ -60,9 +60,10 @@ static bool check_deadline(const struct session *session, const struct op_row *r
     return fault->kind != FAULT_EXPIRED;
 }
 
-/* A namespace has no user, and a user has no namespace, so no handler can serve both. */
-static bool check_namespace(const struct session *session, const struct op_row *row,
-                            struct fault *fault)
+/* Check that the session's token covers the operation. A namespace has no user, and a user has no
+ * namespace, so no handler can serve both. */
+static bool check_scope(const struct session *session, const struct op_row *row,
+                        struct fault *fault)
 {
     bool needed = row->flags & OP_NAMESPACE;
     bool writes = !(row->guards & GUARD_READ_ONLY) && !(row->flags & OP_CONSUMER);
@@ -72,6 +73,8 @@ static bool check_namespace(const struct session *session, const struct op_row *
                      : WHY_ONLY_STREAMS;
     else if (writes && session->who.read_only)
         why = "this token is read-only";
+    else if (session->access.post_only && !(row->flags & OP_POSTS))
+        why = refusal_text(REFUSAL_POST_ONLY);
     if (why == NULL) return true;
     (void)fault_set(fault, FAULT_DENIED, "%s", why);
     return false;
@@ -100,7 +103,7 @@ void dispatch_line(struct session *session, struct slice line, op_finder find)
         refuse(session, line, op.id, &fault);
     } else if (session->calls.count >= SESSION_CALLS_MAX)
         refuse(session, line, op.id, &(struct fault){.kind = FAULT_RATE});
-    else if (!check_namespace(session, row, &fault) || !guard_check_mute(row, session, &fault) ||
+    else if (!check_scope(session, row, &fault) || !guard_check_mute(row, session, &fault) ||
              !check_deadline(session, row, &op.id, &fault))
         refuse(session, line, op.id, &fault);
     else if (!(row->flags & OP_OWN_RATE) && !rate_request(session, &fault))

@@ -387,6 +387,8 @@ static const struct op_object OBJECTS[] = {
             MAYBE("owner", "user", "the user who owns it; missing if an operator does"),
             ALWAYS("since", "time", "when it was created, or last changed its owner"),
             ALWAYS("suspended", "bool", "whether it is [suspended](PROTOCOL.md#bots)"),
+            MAYBE("scope", "string", "`post` if its token is limited to posting"),
+            MAYBE("until", "time", "when its token expires"),
             MAYBE("c", "chat", "the group of a webhook or command"),
             MAYBE("title", "string", "that group's title, if it is open or the caller is a member"),
             MAYBE("host", "string", "the server that an outgoing webhook or a command calls"),

@@ -43,6 +43,7 @@ enum op_flags {
     OP_CONSUMER = 1 << 13, /* It writes only a consumer's state, so a read-only token may. */
     /* A late or repeated copy undoes nothing, so its outcome is not kept (outcome.h). */
     OP_REPEATABLE = 1 << 14,
+    OP_POSTS = 1 << 15, /* A bot token that is limited to posting may call it. */
 };
 
 /* A table ends with a row of zeroes. A route needs only a name and a handler; with fields, its body

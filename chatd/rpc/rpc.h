@@ -45,6 +45,8 @@ struct rpc {
     struct slice user_stream;
     /* The hash of the session's cookie, or empty if the session uses a token. */
     struct slice browser;
+    struct grant_source
+        source; /* The session's credential (chatd/live/source.h). Zeroed on a route. */
     /* The result of the op->exempt callback. If true, reauthentication and auditing are skipped. */
     bool exempt;
     struct {

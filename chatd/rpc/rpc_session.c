@@ -5,6 +5,7 @@
  * concurrency pool, and for a slot among the user's running handlers. It gets a coroutine stack
  * only after these waits. */
 #include "chatd/db/preview.h"
+#include "chatd/live/source.h"
 #include "chatd/rpc/outcome.h"
 #include "chatd/rpc/rpc_impl.h"
 
@@ -118,6 +119,7 @@ void rpc_start(struct session *session, const struct op_row *op, struct op_id id
     rpc->user_stream = db_name(rpc->task, USER_STREAM, rpc->user);
     if (access_by_browser(&session->access) && !id_is_bot(rpc->user))
         rpc->browser = task_copy(rpc->task, slice_str(session->access.credential.mark));
+    rpc->source = source_of(&session->access.credential);
     rpc->call = &impl->call;
     /* Exempt an internal call from the limits on running handlers. It could otherwise wait forever
      * for a slot that its own caller holds. */

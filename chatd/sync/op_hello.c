@@ -469,6 +469,8 @@ static void op_hello(struct session *session, struct op *op, struct args *args)
     hello->bare = count > 0 && !arg_given(args, "epoch");
     if (same) buf_put(&hello->iv, iv.data, iv.len);
     hello->admission.permit.credential.kind = browser ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN;
+    /* WebSockets and event streams get pushes, so a token that may only post cannot open them. */
+    hello->admission.permit.credential.accept_post_only = session->visits;
     if (browser || !far_overdrawn(session) || hello_authenticate(hello))
         access_check(&hello->admission, session->worker, device, agent, &claims);
     else
@@ -496,7 +498,8 @@ static void renewal_entered(struct admission *admission)
     struct session *session = renewal->call.session;
     struct buf ok = {0};
     if (session != NULL) {
-        session_renew(session, renewal->expires_ms);
+        int64_t until_ms = admission->permit.user.until_ms;
+        session_renew(session, until_ms > 0 ? until_ms : renewal->expires_ms);
         access_join(session, admission);
         out_object(&ok);
         out_object_end(&ok);

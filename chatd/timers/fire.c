@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "chatd/db/timers.h"
+#include "chatd/live/source.h"
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/rpc.h"
 #include "chatd/timers/reminder.h"
@@ -19,6 +20,8 @@ enum {
 #define DEFAULT_NOTICE "A scheduled message could not be sent. It is kept for 30 days."
 #define DEFAULT_SERIES_NOTICE \
     "A repeating message could not be sent, and has stopped. It is kept for 30 days."
+#define REMINDER_NOTICE \
+    "A reminder was held back, because the login that set it has ended. It is kept for 30 days."
 
 struct firing {
     struct task *task;
@@ -99,11 +102,11 @@ static int notify_failure(const struct firing *firing, struct timer *timer)
 {
     struct slice key =
         task_format(firing->task, "refused %016" PRIx64 " %" PRIu64, timer->origin, timer->order);
-    /* Ignore the timer's custom notification text after a logout. timers_hold normally removes that
-     * text, but an older version of chatd may have left it. */
+    /* An intruder may have written the text of a timer that is held. */
     bool custom = timer->text.len > 0 && !slice_is(timer->error, "LOGOUT");
-    struct slice standard =
-        slice_str(timer_repeats(timer) ? DEFAULT_SERIES_NOTICE : DEFAULT_NOTICE);
+    struct slice standard = slice_str(timer->chat.len == 0   ? REMINDER_NOTICE
+                                      : timer_repeats(timer) ? DEFAULT_SERIES_NOTICE
+                                                             : DEFAULT_NOTICE);
     int err =
         reminder_post(firing->task, firing->timers->user, key, custom ? timer->text : standard);
     timer->failed_ms = firing->now_ms;
@@ -186,6 +189,8 @@ static int fire(struct firing *firing, struct timer *timer)
 {
     if (timer->state == TIMER_FAILED) return store(firing, timer, TIMER_REMOVAL);
     int err = timer_read_content(firing->task, firing->timers, timer);
+    if (err == 0 && source_lost_key(firing->worker, &timer->source) && timer_hold(timer))
+        err = store(firing, timer, TIMER_CONTENT);
     if (err != 0) return err;
     if (timer->state == TIMER_REFUSED) return notify_failure(firing, timer);
     return timer->chat.len > 0 ? fire_message(firing, timer) : fire_reminder(firing, timer);

@@ -75,9 +75,10 @@ static int refuse_canceled(struct rpc *rpc, const struct timers *timers, struct 
     return err;
 }
 
-static int commit(struct rpc *rpc, const struct timers *timers, const struct timer *timer,
+static int commit(struct rpc *rpc, const struct timers *timers, struct timer *timer,
                   enum timer_change change)
 {
+    timer->source = rpc->source;
     struct db_txn *txn = timer_txn(rpc->task, timers, timer, change);
     /* Fail if another request has changed the user's timers. Otherwise, two requests could create
      * timers with the same id. */
@@ -281,7 +282,7 @@ static int op_timer_set(struct rpc *rpc)
 
 static int try_cancel(struct rpc *rpc, struct timers *timers)
 {
-    const struct timer *timer = find_changeable(rpc, timers);
+    struct timer *timer = find_changeable(rpc, timers);
     return timer == NULL ? refuse_gone(rpc) : commit(rpc, timers, timer, TIMER_REMOVAL);
 }
 

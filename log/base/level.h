@@ -26,6 +26,7 @@ enum {
     LEVEL_REVOKE_EDITS = 15,   /* Revocations and tombstones list edits. */
     LEVEL_GROUP_CHANNELS = 15, /* A user group has channels, or a group of the provider. */
     LEVEL_INVITE_TERMS = 15,   /* An invitation has several groups, or a guest has an end date. */
+    LEVEL_TOKEN_LIMITS = 15,   /* A bot's token can expire, and be limited to posting. */
 
     LEVEL_FLOOR = 14, /* The highest level of the previous release. */
     LEVEL_MAX = 15,

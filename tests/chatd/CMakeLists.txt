@@ -532,6 +532,14 @@ virtual_test(push_call_test parley_chat
   timing/push_call_test.c
   timing/scene.c)
 target_link_options(push_call_test PRIVATE LINKER:--wrap=webpush_encrypt)
+virtual_test(grants_test parley_chat
+  lib/authenticator.c
+  lib/browser.c
+  lib/people.c
+  lib/receiver.c
+  timing/grants_test.c
+  timing/scene.c)
+target_link_options(grants_test PRIVATE LINKER:--wrap=webpush_encrypt,--wrap=client_level)
 virtual_test(push_retry_test parley_chat
   lib/browser.c
   lib/people.c

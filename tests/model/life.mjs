@@ -323,6 +323,10 @@ export class Life {
         if (!(await this.#change(client, 'me.passkey.drop', { id: passkey.id }, rules, { audit })))
             return;
         passkey.dropped = true;
+        this.endSessions(
+            'its passkey was removed',
+            (each) => each !== client && each.method === 'passkey',
+        );
         await this.#logOutAll('passkey');
     }
 
@@ -388,6 +392,9 @@ export class Life {
         if (this.user.deactivated === deactivated) return;
         await this.#t.operator('user', deactivated ? 'deactivate' : 'activate', this.user.id);
         this.user.deactivated = deactivated;
+        if (!deactivated) return;
+        this.#loggedOutEverywhere = true;
+        this.endSessions('deactivated');
     }
 
     activate() {

@@ -131,6 +131,8 @@ static const struct life_cycle USER_ROWS[] = {
     {KEYS(USER_QR_LOGIN), PERSONAL(DELETED_BY("its use"), SECRET, DO(ACCESS_GRANT))},
     {KEYS(USER_BOT), PERSONAL(PERMANENT, INTERNAL, DO(ACCESS_OWNER))},
     {KEYS(USER_HOOK), PERSONAL(DELETED_BY("bot.remove"), SECRET, DO(ACCESS_SECRET))},
+    {KEYS(USER_TOKEN_LIMITS),
+     PERSONAL(DELETED_BY("parley bot token"), INTERNAL, DO(ACCESS_RESTRICTION))},
 
     /* Sessions and rights. */
     {KEYS(USER_DEVICE),

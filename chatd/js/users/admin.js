@@ -25,6 +25,8 @@ const EMPTY_PAGES_MAX = 100; // The server examines 1,000 users for each.
  * @property {string} [owner] - missing if an operator owns it
  * @property {number} since
  * @property {boolean} suspended
+ * @property {'post'} [scope] - its token is limited to posting
+ * @property {number} [until] - when its token expires
  * @property {string} [c]
  * @property {string} [title]
  * @property {string} [host]

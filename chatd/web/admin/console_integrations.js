@@ -1,9 +1,9 @@
 /* console_integrations.js -- bots, webhooks and slash commands: listing, creating and removing. */
 
-import { adoptBot, confirmDialog, emptyState, glyph, html, t } from './console_kit.js';
+import { adoptBot, confirmDialog, dateAndTime, emptyState, glyph, html, t } from './console_kit.js';
 import { hint, labeled, labeledName, nothing, ownChannels, tabs } from './console_kit.js';
 import { attempt, entry, formDialog, List, named, placeName } from './console_parts.js';
-import { rowMenu, select } from './console_parts.js';
+import { retentionText, rowMenu, select } from './console_parts.js';
 
 /** @import { Client } from '../../js/client.js' */
 /** @import { Integration } from '../../js/users/admin.js' */
@@ -50,6 +50,29 @@ const kinds = () => ({
 });
 /** @typedef {keyof ReturnType<typeof kinds>} Kind */
 
+const TOKEN_DAYS = [0, 7, 30, 90, 365];
+
+function tokenFields() {
+    const chosen = { scope: 'all', days: '0' };
+    /** @param {'scope' | 'days'} name @param {string} label @param {[string, string][]} choices */
+    const field = (name, label, choices) =>
+        labeled(
+            label,
+            select(label, choices, chosen[name], (value) => (chosen[name] = value), name),
+        );
+    return () => [
+        field('scope', t('Permissions'), [
+            ['all', t('Read and post')],
+            ['post', t('Post only')],
+        ]),
+        field(
+            'days',
+            t('Token lifetime'),
+            TOKEN_DAYS.map((days) => [String(days), retentionText(days)]),
+        ),
+    ];
+}
+
 /** @param {Client} client @param {Kind} kind */
 function fieldsOf(client, kind) {
     const channels = ownChannels(client);
@@ -66,6 +89,7 @@ function fieldsOf(client, kind) {
     />`;
     const url = html`<input type="url" name="url" dir="ltr" required maxlength="1000" />`;
     const help = html`<input type="text" name="help" maxlength="66" />`;
+    const limits = tokenFields();
     const place = () => [
         labeled(
             t('Channel'),
@@ -78,7 +102,7 @@ function fieldsOf(client, kind) {
             kind === 'command' ? t('Command, in lowercase and without the slash') : t('Name'),
             name,
         ),
-        kind === 'bot' ? nothing : place(),
+        kind === 'bot' ? limits() : place(),
         calls ? labeled(t('Request URL'), url) : nothing,
         kind === 'command' ? labeled(t('Description'), help) : nothing,
     ];
@@ -88,7 +112,8 @@ function fieldsOf(client, kind) {
 function createDialog(client, kind, created) {
     const { title, op } = kinds()[kind];
     formDialog(title, fieldsOf(client, kind), t('Create'), async (values) => {
-        const { token, secret, path } = await client.session.request(op, values);
+        const fields = kind === 'bot' ? { ...values, days: Number(values.days) } : values;
+        const { token, secret, path } = await client.session.request(op, fields);
         created();
         const url = path && `${location.origin}${path}`;
         /** @type {[string, string][]} */
@@ -136,7 +161,7 @@ export function integrationsScreen(app) {
     };
     /** @param {Integration} integration */
     const row = (integration) => {
-        const { name, owner, c, title, host, help, suspended } = integration;
+        const { name, owner, c, title, host, help, suspended, scope, until } = integration;
         return entry(
             glyph(kind === 'command' ? 'codeblock' : 'link'),
             named(kind === 'command' ? `/${name}` : name, suspended && t('Suspended')),
@@ -144,6 +169,8 @@ export function integrationsScreen(app) {
                 c && placeName(client, c, title),
                 host,
                 help,
+                scope && t('Post only'),
+                until ? t('Token valid until {time}', { time: dateAndTime(until) }) : '',
                 owner
                     ? t('by {who}', { who: labeledName(client, owner) })
                     : t('from the command line'),

@@ -134,6 +134,13 @@ export async function passwordDialog(
     const texts = [t('Use these to log in on another phone or computer.')];
     if (await client.account.isElsewhere())
         texts.push(t('Saving will log you out of other browsers.'));
+    if (
+        await client.account.passkeys().then(
+            ({ length }) => length > 0,
+            () => true,
+        )
+    )
+        texts.push(t('Saving also removes the passkeys that you added during other logins.'));
     const confirm = html`<div>
         <button type="button" class="link" @click=${() => confirmAddress()}>
             ${t('Confirm your email address')}

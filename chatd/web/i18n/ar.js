@@ -261,8 +261,8 @@ export default {
     'You are not connected. Only your drafts are up to date.': 'أنت غير متصل. مسوداتك فقط محدّثة.',
     'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
         'ليس لديك حق الوصول إلى هذه المؤسسة. يمكن للمسؤول دعوتك، أو إضافة نطاق بريدك في الإدارة، أو قبول مجموعتك بالإعداد oidc-users.',
-    'Your account was logged out everywhere. Check that you wrote this.':
-        'تم تسجيل الخروج من حسابك على جميع الأجهزة. تأكد من أنك من كتب هذه الرسالة.',
+    'The login that set this up has ended. Check that you wrote it.':
+        'انتهت الجلسة التي أُعدّ فيها هذا. تأكد من أنك من كتبه.',
     'The server was restored from a backup.': 'تمت استعادة الخادم من نسخة احتياطية.',
     'The server was unavailable for more than a day.': 'كان الخادم غير متاح لأكثر من يوم.',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
@@ -1301,6 +1301,7 @@ export default {
     'Photo: {name}': 'صورة: {name}',
     'Photos': 'الصور',
     'Photos and files': 'الصور والملفات',
+    'Permissions': 'الأذونات',
     'Pin': 'تثبيت',
     'Pin to top': 'تثبيت في الأعلى',
     'Pinned': 'المثبتة',
@@ -1316,6 +1317,7 @@ export default {
     'Point the camera at the QR code on the other device.':
         'وجّه الكاميرا نحو رمز QR على الجهاز الآخر.',
     'Polls do not work in an encrypted chat.': 'لا تعمل الاستطلاعات في محادثة مشفرة.',
+    'Post only': 'النشر فقط',
     'Posted in {on}': 'نشر في {on}',
     'Previous or next chat': 'المحادثة السابقة أو التالية',
     'Previous or next unread chat': 'المحادثة غير المقروءة السابقة أو التالية',
@@ -1342,6 +1344,7 @@ export default {
     'Reactivated {on}': 'أعاد تفعيل حساب {on}',
     'Read': 'مقروءة',
     'read by {n} of {all}': 'قرأها {n} من {all}',
+    'Read and post': 'القراءة والنشر',
     'Read by {n} of {all}.': 'قرأها {n} من {all}.',
     'Read by {n} of the first {all} members.': 'قرأها {n} من أول {all} من الأعضاء.',
     'Deleted the stream {on}': 'حذف التدفق {on}',
@@ -1437,6 +1440,8 @@ export default {
     'Saved': 'المحفوظات',
     'Saved for later': 'تم الحفظ لوقت لاحق',
     'Saved.': 'تم الحفظ.',
+    'Saving also removes the passkeys that you added during other logins.':
+        'سيؤدي الحفظ أيضًا إلى إزالة مفاتيح المرور التي أضفتها في جلسات أخرى.',
     'Saving will log you out of other browsers.':
         'سيؤدي الحفظ إلى تسجيل خروجك من المتصفحات الأخرى.',
     'Scan a QR code to log in on your phone.': 'امسح رمز QR لتسجيل الدخول على هاتفك.',
@@ -1758,6 +1763,8 @@ export default {
     'to {who}': 'إلى {who}',
     'Today': 'اليوم',
     'Token': 'رمز الوصول',
+    'Token valid until {time}': 'الرمز المميز صالح حتى {time}',
+    'Token lifetime': 'مدة صلاحية الرمز المميز',
     'tomorrow, {time}': 'غدًا، {time}',
     'Too many attempts. Try again in {n} minutes.': {
         zero: 'محاولات كثيرة جدًا. حاول الآن.',

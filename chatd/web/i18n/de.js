@@ -274,8 +274,8 @@ export default {
         'Du bist nicht verbunden. Nur deine Entwürfe sind aktuell.',
     'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
         'Du hast keinen Zugang zu dieser Organisation. Ein Administrator kann dich einladen, deine E-Mail-Domain in der Verwaltung hinzufügen oder deine Gruppe mit der Einstellung oidc-users zulassen.',
-    'Your account was logged out everywhere. Check that you wrote this.':
-        'Dein Konto wurde überall abgemeldet. Prüfe, ob du das geschrieben hast.',
+    'The login that set this up has ended. Check that you wrote it.':
+        'Die Sitzung, in der das eingerichtet wurde, ist beendet. Prüfe, ob du es geschrieben hast.',
     'The server was restored from a backup.':
         'Der Server wurde aus einem Backup wiederhergestellt.',
     'The server was unavailable for more than a day.':
@@ -1215,6 +1215,7 @@ export default {
     'Photo: {name}': 'Foto: {name}',
     'Photos': 'Fotos',
     'Photos and files': 'Fotos und Dateien',
+    'Permissions': 'Berechtigungen',
     'Pin': 'Anpinnen',
     'Pin to top': 'Oben anpinnen',
     'Pinned': 'Angepinnt',
@@ -1232,6 +1233,7 @@ export default {
         'Richte die Kamera auf den QR-Code des anderen Geräts.',
     'Polls do not work in an encrypted chat.':
         'Umfragen funktionieren in verschlüsselten Chats nicht.',
+    'Post only': 'Nur posten',
     'Posted in {on}': 'Hat in {on} gepostet',
     'Previous or next chat': 'Vorheriger oder nächster Chat',
     'Previous or next unread chat': 'Vorheriger oder nächster ungelesener Chat',
@@ -1259,6 +1261,7 @@ export default {
     'Reactivated {on}': 'Hat {on} reaktiviert',
     'Read': 'Gelesen',
     'read by {n} of {all}': 'gelesen: {n} von {all}',
+    'Read and post': 'Lesen und posten',
     'Read by {n} of {all}.': 'Gelesen: {n} von {all}.',
     'Read by {n} of the first {all} members.': 'Von {n} der ersten {all} Mitglieder gelesen.',
     'Deleted the stream {on}': 'Hat den Stream {on} gelöscht',
@@ -1356,6 +1359,8 @@ export default {
     'Saved': 'Später',
     'Saved for later': 'Für später gespeichert',
     'Saved.': 'Gespeichert.',
+    'Saving also removes the passkeys that you added during other logins.':
+        'Beim Speichern werden auch die Passkeys entfernt, die du in anderen Sitzungen hinzugefügt hast.',
     'Saving will log you out of other browsers.':
         'Beim Speichern wirst du in anderen Browsern abgemeldet.',
     'Scan a QR code to log in on your phone.':
@@ -1695,6 +1700,8 @@ export default {
     'to {who}': 'an {who}',
     'Today': 'Heute',
     'Token': 'Token',
+    'Token valid until {time}': 'Token gültig bis {time}',
+    'Token lifetime': 'Gültigkeit des Tokens',
     'tomorrow, {time}': 'morgen, {time}',
     'Too many attempts. Try again in {n} minutes.': {
         one: 'Zu viele Versuche. Versuche es in {n} Minute erneut.',

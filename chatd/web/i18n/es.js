@@ -268,8 +268,8 @@ export default {
         'No tienes conexión. Solo tus borradores están actualizados.',
     'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
         'No tienes acceso a esta organización. Un administrador puede invitarte, añadir tu dominio de correo en la administración o admitir a tu grupo con el ajuste oidc-users.',
-    'Your account was logged out everywhere. Check that you wrote this.':
-        'Se cerraron todas las sesiones de tu cuenta. Comprueba que lo escribiste tú.',
+    'The login that set this up has ended. Check that you wrote it.':
+        'La sesión en la que se programó esto ha terminado. Comprueba que lo escribiste tú.',
     'The server was restored from a backup.':
         'El servidor se restauró desde una copia de seguridad.',
     'The server was unavailable for more than a day.':
@@ -1199,6 +1199,7 @@ export default {
     'Photo: {name}': 'Foto: {name}',
     'Photos': 'Fotos',
     'Photos and files': 'Fotos y archivos',
+    'Permissions': 'Permisos',
     'Pin': 'Fijar',
     'Pin to top': 'Fijar arriba',
     'Pinned': 'Fijados',
@@ -1215,6 +1216,7 @@ export default {
     'Point the camera at the QR code on the other device.':
         'Apunta la cámara al código QR del otro dispositivo.',
     'Polls do not work in an encrypted chat.': 'Las encuestas no funcionan en un chat cifrado.',
+    'Post only': 'Solo publicar',
     'Posted in {on}': 'Publicó en {on}',
     'Previous or next chat': 'Chat anterior o siguiente',
     'Previous or next unread chat': 'Chat sin leer anterior o siguiente',
@@ -1242,6 +1244,7 @@ export default {
     'Reactivated {on}': 'Reactivó a {on}',
     'Read': 'Leído',
     'read by {n} of {all}': 'leído por {n} de {all}',
+    'Read and post': 'Leer y publicar',
     'Read by {n} of {all}.': 'Leído por {n} de {all}.',
     'Read by {n} of the first {all} members.': 'Leído por {n} de los primeros {all} miembros.',
     'Deleted the stream {on}': 'Eliminó el flujo {on}',
@@ -1339,6 +1342,8 @@ export default {
     'Saved': 'Guardados',
     'Saved for later': 'Guardado para más tarde',
     'Saved.': 'Guardado.',
+    'Saving also removes the passkeys that you added during other logins.':
+        'Al guardar, también se quitan las llaves de acceso que añadiste en otras sesiones.',
     'Saving will log you out of other browsers.':
         'Al guardar, se cerrará la sesión en los demás navegadores.',
     'Scan a QR code to log in on your phone.':
@@ -1671,6 +1676,8 @@ export default {
     'to {who}': 'para {who}',
     'Today': 'Hoy',
     'Token': 'Token',
+    'Token valid until {time}': 'Token válido hasta {time}',
+    'Token lifetime': 'Duración del token',
     'tomorrow, {time}': 'mañana a las {time}',
     'Too many attempts. Try again in {n} minutes.': {
         one: 'Demasiados intentos. Inténtalo de nuevo en {n} minuto.',

@@ -272,8 +272,8 @@ export default {
         'Vous n’êtes pas connecté. Seuls vos brouillons sont à jour.',
     'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
         'Vous n’avez pas accès à cette organisation. Un administrateur peut vous inviter, ajouter votre domaine de messagerie dans l’administration ou admettre votre groupe avec le paramètre oidc-users.',
-    'Your account was logged out everywhere. Check that you wrote this.':
-        'Votre compte a été déconnecté partout. Vérifiez que ce message est bien de vous.',
+    'The login that set this up has ended. Check that you wrote it.':
+        'La session qui a programmé ceci a pris fin. Vérifiez que ce texte est bien de vous.',
     'The server was restored from a backup.':
         'Le serveur a été restauré à partir d’une sauvegarde.',
     'The server was unavailable for more than a day.':
@@ -1228,6 +1228,7 @@ export default {
     'Photo: {name}': 'Photo\u00a0: {name}',
     'Photos': 'Photos',
     'Photos and files': 'Photos et fichiers',
+    'Permissions': 'Autorisations',
     'Pin': 'Épingler',
     'Pin to top': 'Épingler en haut',
     'Pinned': 'Épinglés',
@@ -1245,6 +1246,7 @@ export default {
         'Dirigez la caméra vers le code QR de l’autre appareil.',
     'Polls do not work in an encrypted chat.':
         'Les sondages ne fonctionnent pas dans une discussion chiffrée.',
+    'Post only': 'Publier uniquement',
     'Posted in {on}': 'A publié dans {on}',
     'Previous or next chat': 'Conversation précédente ou suivante',
     'Previous or next unread chat': 'Conversation non lue précédente ou suivante',
@@ -1272,6 +1274,7 @@ export default {
     'Reactivated {on}': 'A réactivé {on}',
     'Read': 'Lu',
     'read by {n} of {all}': 'lu par {n} sur {all}',
+    'Read and post': 'Lire et publier',
     'Read by {n} of {all}.': 'Lu par {n} sur {all}.',
     'Read by {n} of the first {all} members.': 'Lu par {n} des {all} premiers membres.',
     'Deleted the stream {on}': 'A supprimé le flux {on}',
@@ -1369,6 +1372,8 @@ export default {
     'Saved': 'Enregistrés',
     'Saved for later': 'Enregistré pour plus tard',
     'Saved.': 'Enregistré.',
+    'Saving also removes the passkeys that you added during other logins.':
+        'L’enregistrement retire aussi les clés d’accès que vous avez ajoutées lors d’autres sessions.',
     'Saving will log you out of other browsers.':
         'L’enregistrement déconnectera les autres navigateurs.',
     'Scan a QR code to log in on your phone.':
@@ -1706,6 +1711,8 @@ export default {
     'to {who}': 'à {who}',
     'Today': 'Aujourd’hui',
     'Token': 'Jeton',
+    'Token valid until {time}': 'Jeton valide jusqu’à {time}',
+    'Token lifetime': 'Durée de validité du jeton',
     'tomorrow, {time}': 'demain à {time}',
     'Too many attempts. Try again in {n} minutes.': {
         one: 'Trop de tentatives. Réessayez dans {n} minute.',

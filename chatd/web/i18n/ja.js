@@ -269,8 +269,8 @@ export default {
         '接続されていません。最新の状態なのは下書きのみです。',
     'You do not have access to this organization. An administrator can invite you, add your email domain under Admin, or admit your group with the setting oidc-users.':
         'この組織へのアクセス権がありません。管理者は、招待を送るか、管理画面でメールドメインを追加するか、設定oidc-usersでグループを許可できます。',
-    'Your account was logged out everywhere. Check that you wrote this.':
-        'アカウントがすべての端末でログアウトされました。自分が書いた内容か確認してください。',
+    'The login that set this up has ended. Check that you wrote it.':
+        'これを設定したセッションは終了しました。自分が書いた内容か確認してください。',
     'The server was restored from a backup.': 'サーバーがバックアップから復元されました。',
     'The server was unavailable for more than a day.': 'サーバーが1日以上利用できませんでした。',
     'This draft could not be saved in the browser. Keep this page open until you send it.':
@@ -1181,6 +1181,7 @@ export default {
     'Photo: {name}': '写真：{name}',
     'Photos': '写真',
     'Photos and files': '写真とファイル',
+    'Permissions': '権限',
     'Pin': 'ピン留め',
     'Pin to top': '上部にピン留め',
     'Pinned': 'ピン留め済み',
@@ -1196,6 +1197,7 @@ export default {
     'Point the camera at the QR code on the other device.':
         'もう一方のデバイスのQRコードにカメラを向けてください。',
     'Polls do not work in an encrypted chat.': '暗号化されたチャットでは投票を利用できません。',
+    'Post only': '投稿のみ',
     'Posted in {on}': '{on}に投稿しました',
     'Previous or next chat': '前または次のチャット',
     'Previous or next unread chat': '前または次の未読チャット',
@@ -1223,6 +1225,7 @@ export default {
     'Reactivated {on}': '{on}を再び有効にしました',
     'Read': '既読',
     'read by {n} of {all}': '既読{n}/{all}',
+    'Read and post': '閲覧と投稿',
     'Read by {n} of {all}.': '{all}人中{n}人が既読です。',
     'Read by {n} of the first {all} members.': '最初の{all}人のうち{n}人が既読です。',
     'Deleted the stream {on}': 'ストリーム{on}を削除しました',
@@ -1320,6 +1323,8 @@ export default {
     'Saved': '保存済み',
     'Saved for later': '保存しました',
     'Saved.': '保存しました。',
+    'Saving also removes the passkeys that you added during other logins.':
+        '保存すると、ほかのセッションで追加したパスキーも削除されます。',
     'Saving will log you out of other browsers.':
         '保存すると、ほかのブラウザからはログアウトされます。',
     'Scan a QR code to log in on your phone.':
@@ -1648,6 +1653,8 @@ export default {
     'to {who}': '{who}宛て',
     'Today': '今日',
     'Token': 'トークン',
+    'Token valid until {time}': 'トークンの有効期限：{time}',
+    'Token lifetime': 'トークンの有効期間',
     'tomorrow, {time}': '明日{time}',
     'Too many attempts. Try again in {n} minutes.': {
         other: '試行回数が多すぎます。{n}分後にもう一度お試しください。',

@@ -31,7 +31,7 @@ function failureText(error) {
         {
             ENCRYPTED: t('The chat is encrypted now. Copy the text and send it yourself.'),
             LATE: t('The server was unavailable for more than a day.'),
-            LOGOUT: t('Your account was logged out everywhere. Check that you wrote this.'),
+            LOGOUT: t('The login that set this up has ended. Check that you wrote it.'),
             RESTORED: t('The server was restored from a backup.'),
         }[error] ?? whyNot({ code: 400, t: error, msg: error });
     return t('Not sent, and kept for 30 days. {why}', { why });

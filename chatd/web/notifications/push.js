@@ -23,6 +23,8 @@ export class Push {
     /** @type {import('./push_page.js').PushPage | undefined} */
     page;
     asked = false;
+    /** @type {string | undefined} The subscription shows text only until this token expires. */
+    token;
     unread = -1;
 
     /** @param {import('../../js/client.js').Client} client */
@@ -42,9 +44,12 @@ export class Push {
 
     /** Once the server is there, and when the person has just allowed it. */
     async begin() {
-        if (this.asked || !this.possible || permission() !== 'granted') return;
+        const { tok } = this.client.session.identity;
+        if ((this.asked && tok === this.token) || !this.possible || permission() !== 'granted')
+            return;
         if (!this.client.session.online) return; // The cached chat list comes before the connection.
         this.asked = true;
+        this.token = tok;
         this.client.emit('notifications'); // For decryptPushesFor().
         await this.subscribe().catch(() => {}); // The next page tries again.
     }

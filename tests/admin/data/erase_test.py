@@ -126,7 +126,7 @@ class Person(unittest.TestCase):
         self.assertEqual({key for key, value in person.items() if value} - {"seen"}, {"u"})
         self.assertNotEqual(User.joined("Another", self.login).id, zoe.id)
         helper("user", "activate", zoe.id)
-        until(lambda: zoe.ask("me.files").get("used") == 0)
+        until(lambda: User(zoe.id).ask("me.files").get("used") == 0)
 
 
 class Many(unittest.TestCase):

@@ -413,7 +413,7 @@ Test(account, deactivation_is_immediate_and_reversible)
     snprintf(fields, sizeof(fields), "activate %s --json", user_of(max));
     operate(0, fields, "\"active\":true");
     cr_expect_eq(found(), 2);
-    cr_expect_eq(ask(max, "me.get", "{}"), 200);
+    expect_logged_out(max);
     cr_expect_eq(login(&b, 1, "max", "correct horse"), 200);
     free(off);
     free(unknown);

@@ -135,7 +135,7 @@ Test(device, a_renewed_token_is_refused_with_its_device)
 
 /* Alice has no account, and gets her tokens from another application. Deactivation must still apply
  * to her. */
-Test(device, tokens_are_refused_while_the_user_is_deactivated)
+Test(device, deactivation_revokes_tokens_for_good)
 {
     char *token = cluster_token(&cluster, "alice"), *out = NULL;
     struct talker phones[2];
@@ -148,8 +148,12 @@ Test(device, tokens_are_refused_while_the_user_is_deactivated)
         cr_expect_eq(connect_and_close(token, "three", 1 + i), 4501);
     }
     cr_assert_eq(cluster_parley(&cluster, &out, "user activate alice"), 0, "%s", out);
-    cr_expect_eq(connect_and_close(token, "one", 2), 0);
+    cr_expect_eq(connect_and_close(token, "one", 2), 4501);
     free(out);
+    free(token);
+    cluster_advance(1000); /* Tokens of the same second are revoked too. */
+    token = cluster_token(&cluster, "alice");
+    cr_expect_eq(connect_and_close(token, "one", 2), 0);
     free(token);
 }
 

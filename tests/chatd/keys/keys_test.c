@@ -559,8 +559,7 @@ static void check_failed_removal(struct talker *zoe, const char *user)
     put_attribute(&cluster, stream, (struct txn_set){.key = damage.key, .flags = TXN_SET_DROP});
 }
 
-/* A device logs out while its account is deactivated. After the account is reactivated, that device
- * must not get any new chat keys. */
+/* After a deactivated account is reactivated, its old devices must not get any new chat keys. */
 static void check_deactivated_logout(struct browser *browser, const char *user)
 {
     struct talker other;
@@ -569,7 +568,6 @@ static void check_deactivated_logout(struct browser *browser, const char *user)
     snprintf(command, sizeof(command), "user deactivate %s", user);
     parley(command);
     ws_close(&other.ws);
-    cr_assert_eq(post_as(browser, browser->cookie, 1, "logout", ""), 200);
     snprintf(command, sizeof(command), "user activate %s", user);
     parley(command);
     OK(&bob, "keys.query", "'users':{'%s':-1}", user);
@@ -744,7 +742,6 @@ Test(keys, a_device_ends_with_its_login)
     EXPECT("FIELD", &zoe, "keys.identity", IDENTITY, "A", ver, "N", "Y");
     EXPECT("DENIED", &zoe, "keys.identity", IDENTITY ",'old':'wrong horse'", "A", ver, "N", "Y");
     OK(&zoe, "keys.identity", IDENTITY ",'old':'correct horse'", "A", ver, "N", "Y");
-    check_deactivated_logout(&browser, user);
 
     /* This request ends its own login session. The server must remove the session's device, and
      * then still send a reply. */
@@ -752,6 +749,7 @@ Test(keys, a_device_ends_with_its_login)
     OK(&bob, "keys.query", "'users':{'%s':-1}", user);
     json_t *left = json_object_get(json_object_get(at("ok.users"), user), "devices");
     cr_expect_null(json_object_get(left, "A"));
+    check_deactivated_logout(&browser, user);
     free(cookie);
     ws_close(&zoe.ws);
     browser_close(&browser);
@@ -888,9 +886,12 @@ Test(keys, only_permitted_users_can_exchange_keys)
     IS("ok.users.bob", "{'ver':0,'earlier':[],'devices':{}}");
     parley("user activate bob");
     ws_close(&bob.ws);
+    cluster_advance(1000); /* Tokens of the same second are revoked too. */
     connect_as(&bob, &cluster, "bob", "d1", 1);
-    cr_expect_str_eq(devices_of(&bob), "A");
-    cr_expect_geq(number("ok.activated"), number("ok.since"));
+    cr_expect_str_eq(devices_of(&bob), "", "the device has ended with its token");
+    OK(&bob, "keys.mine", "'device':'A'");
+    IS("ok.expired", "true");
+    cr_expect_gt(number("ok.activated"), 0);
     OK(&alice, "keys.send", SEND "{'alice':{'*':{}}}", "A", 1, 1);
     parley("user erase --yes bob");
     check_erased_sender();

@@ -402,10 +402,18 @@ static void hear_online_mention(void)
     json_decref(made);
 }
 
+static void hear_limited_bot(void)
+{
+    json_decref(ask_ok(&alice, "bot.add",
+                       json_pack("{s:s, s:s, s:i}", "name", "Poster", "scope", "post", "days", 1)));
+    json_decref(ask_ok(&alice, "integrations", json_pack("{s:s}", "kind", "bot")));
+}
+
 /* She was silenced by the example. */
 static void hear_mallory(void)
 {
     struct talker mallory;
+    cluster_advance(1000); /* Her deactivation has revoked the tokens of that second. */
     connect_as(&mallory, &cluster, "mallory", "d1", 1);
     say(&mallory, "{\"i\":2,\"chat.new\":{\"key\":\"k\"}}");
     expect_err(&mallory, 2, 423, "MUTED");
@@ -871,6 +879,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_user_groups();
     hear_online_mention();
     hear_mallory();
+    hear_limited_bot();
     hear_fold();
     hear_threads();
     hear_activity();

@@ -296,7 +296,7 @@ Test(repeating, a_deactivated_user_gets_no_occurrences)
     must("bob#", "timer.remind", TEA DAILY);
     must("ann#", "user.deactivate", "'user':'bob#'");
     go_to("2027-01-15 11:00");
-    must("ann#", "user.activate", "'user':'bob#'");
+    scene_reactivate("bob#");
     go_to("2027-01-16 11:00");
     cr_expect_eq(reminded("green"), 1);
 }

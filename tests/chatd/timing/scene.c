@@ -75,6 +75,15 @@ void scene_move_clock(int64_t ms)
     json_object_clear(tokens);
 }
 
+void scene_reactivate(const char *user)
+{
+    char fields[64];
+    snprintf(fields, sizeof(fields), "'user':'%s'", user);
+    must("ann#", "user.activate", fields);
+    cluster_advance(1000); /* Tokens of the same second as the deactivation are revoked too. */
+    json_object_clear(tokens);
+}
+
 static const char *token_of(const char *user)
 {
     if (json_object_get(tokens, user) == NULL) {

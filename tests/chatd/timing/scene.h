@@ -23,6 +23,9 @@ void scene_next(void);
 void scene_make_admin(const char *user); /* Makes the user an organization administrator. */
 void scene_keep(const char *field);      /* Store this field of the response as $X. */
 
+/* Reactivate a user, as the administrator ann#. The users get new tokens. */
+void scene_reactivate(const char *user);
+
 /* Move the wall clock of all programs, forward or back. The users get new tokens. */
 void scene_move_clock(int64_t ms);
 

@@ -206,13 +206,12 @@ Test(timers, a_scheduled_message_reads_nothing_for_its_author)
 Test(timers, the_rights_at_the_time_of_sending_decide)
 {
     static const struct {
-        const char *op, *fields, *undo, *error;
+        const char *op, *fields, *error;
     } CHANGES[] = {
-        {"chat.role", "'c':'$C','users':['bob#'],'role':'reader'", NULL, "DENIED"},
-        {"chat.archive", "'c':'$C'", NULL, "DENIED"},
-        {"user.silence", "'user':'bob#','until':4000000000000", NULL, "MUTED"},
-        {"user.deactivate", "'user':'bob#'", "user.activate", "DENIED"},
-        {"chat.kick", "'c':'$C','users':['bob#']", NULL, "NOCHAT"},
+        {"chat.role", "'c':'$C','users':['bob#'],'role':'reader'", "DENIED"},
+        {"chat.archive", "'c':'$C'", "DENIED"},
+        {"user.silence", "'user':'bob#','until':4000000000000", "MUTED"},
+        {"chat.kick", "'c':'$C','users':['bob#']", "NOCHAT"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(CHANGES); i++) {
         scene_next();
@@ -220,13 +219,22 @@ Test(timers, the_rights_at_the_time_of_sending_decide)
         schedule("lunch", in(1000));
         must("ann#", CHANGES[i].op, CHANGES[i].fields);
         cluster_advance(1000 + PROMISED_MS);
-        if (CHANGES[i].undo != NULL) must("ann#", CHANGES[i].undo, CHANGES[i].fields);
         expect_unsent(CHANGES[i].error);
     }
     must("bob#", "chat.join", "'c':'$C'");
     must("bob#", "timer.set", "'id':'lunch','at':0");
     cluster_advance(PROMISED_MS);
     cr_expect_eq(posted("lunch"), 1);
+}
+
+Test(timers, a_deactivation_holds_a_message_even_after_the_reactivation)
+{
+    scene_make_admin("ann#");
+    schedule("lunch", in(5000));
+    must("ann#", "user.deactivate", "'user':'bob#'");
+    scene_reactivate("bob#");
+    cluster_advance(5000 + PROMISED_MS);
+    cr_expect(posted("lunch") == 0 && listed("LOGOUT") == 1 && reminded("could not be sent") == 1);
 }
 
 Test(timers, no_plain_text_goes_to_an_encrypted_chat)
@@ -349,7 +357,7 @@ Test(timers, a_message_that_may_have_been_sent_is_not_reported_as_refused)
     run_until_write(failing_write);
     must("ann#", "user.deactivate", "'user':'bob#'");
     cluster_advance(RECOVERY_MS);
-    must("ann#", "user.activate", "'user':'bob#'");
+    scene_reactivate("bob#");
     cr_expect_eq(listed("UNKNOWN"), 1);
     must("bob#", "timer.set", "'id':'lunch','at':0");
     cluster_advance(PROMISED_MS);

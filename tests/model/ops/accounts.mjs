@@ -1,6 +1,6 @@
 /* tests/model/ops/accounts.mjs -- signing in, passwords, reset links and email addresses. */
-import { loginOf, resetOf } from '../audit_log.mjs';
-import { revoke } from '../barriers.mjs';
+import { ifChanged, loginOf, resetOf } from '../audit_log.mjs';
+import { revocationsApply, revoke } from '../barriers.mjs';
 import { FRONTS } from '../deployment.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { mayRefuse, needsOrgAdmin, refuse } from '../rules.mjs';
@@ -23,6 +23,20 @@ export function endLinks(t, user, why) {
     for (const invitation of ['deactivated', 'erased'].includes(why) ? t.world.invitations : [])
         if (invitation.maker === user && !invitation.byOperator && !user.active)
             invitation.ended ??= why;
+}
+
+/* Deactivation ends all credentials for good, so a user who comes back needs a new one. */
+export async function setDeactivated(t, user, deactivated) {
+    const returns = user.deactivated && !deactivated;
+    user.deactivated = deactivated;
+    if (deactivated) {
+        user.tokensFrom = (Math.floor(Date.now() / 1000) + 1) * 1000;
+        endLinks(t, user, 'deactivated');
+        revoke(t, user.clients, 'deactivated');
+    } else {
+        revocationsApply(t);
+        if (returns) await addTokenClient(t, user);
+    }
 }
 
 /* Sends a request that needs no credentials and returns a cookie. */
@@ -161,6 +175,7 @@ export default {
     'me.password': {
         weight: 1,
         async run(t, { user = t.choose.actor(isAccount), client = t.client(user), wrong }) {
+            if (client.cookie && !schedulesNothing(user)) return;
             wrong ??= t.random.chance(0.15) && !user.mistyped;
             user.mistyped ||= wrong;
             const fields = {
@@ -174,7 +189,13 @@ export default {
                 refuse(403, !isAccount(user), 'no password account'),
                 refuse(403, wrong, 'wrong password'),
             ];
-            if (!(await t.request(client, 'me.password', fields, rules, { once: true }))) return;
+            const foreign = user.passkeys.filter(
+                (each) => !each.dropped && each.addedBy !== client && each !== client.passkey,
+            );
+            const audit = [ifChanged(foreign.length > 0, 'passkey.remove')];
+            if (!(await t.request(client, 'me.password', fields, rules, { once: true, audit })))
+                return;
+            for (const passkey of foreign) passkey.dropped = true;
             Object.assign(user, { oldPassword: user.password, password: fields.new });
             if (fields.login) assignLogin(t, user, fields.login);
             endLinks(t, user, 'new password');

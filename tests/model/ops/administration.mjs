@@ -2,7 +2,13 @@
 import { revocationsApply, revoke } from '../barriers.mjs';
 import { expectEqual } from '../findings.mjs';
 import { needsOrgAdmin, notAmongEquals, refuse } from '../rules.mjs';
-import { assignLogin, endLinks, hasAccount, schedulesNothing } from './accounts.mjs';
+import {
+    assignLogin,
+    endLinks,
+    hasAccount,
+    schedulesNothing,
+    setDeactivated,
+} from './accounts.mjs';
 import { settingApplies } from './people.mjs';
 
 const CENTURY_DAYS = 36500; // Nothing expires during a run.
@@ -22,13 +28,13 @@ const changeRules = (user, other, ...further) => [
 const activation = (op, deactivated, weight) => ({
     weight,
     async run(t, { user = t.choose.orgAdmin(), other }) {
-        other ??= t.choose.subject((each) => each.deactivated !== deactivated);
+        other ??= t.choose.subject(
+            (each) => each.deactivated !== deactivated && schedulesNothing(each),
+        );
         if (!other) return;
         const rules = changeRules(user, other, refuse(403, other.isAdmin, 'an administrator'));
         if (!(await t.request(user, op, { user: other.id }, rules))) return;
-        other.deactivated = deactivated;
-        if (deactivated) endLinks(t, other, 'deactivated');
-        revocationsApply(t);
+        await setDeactivated(t, other, deactivated);
     },
 });
 

@@ -19,7 +19,7 @@ const SCRIPTS = [
      renewCodes logInByQrCode changeWithoutPassword logInTwiceAtOnce loseOtherDevices resetPassword losePhone
      repeatSignUp`,
     `everyone addPasskey setUpApp logIn logInWithPasskey repeatLogin removePasskey setUpApp
-     removeApp deactivate logInWithPasskey activate optional removePasskey loseAllDevices logIn
+     removeApp deactivate logInWithPasskey activate optional logIn removePasskey loseAllDevices logIn
      repeatSignUp`,
 ].map((script) => script.split(/\s+/));
 

@@ -3,7 +3,7 @@ import { chatSettles, revocationsApply, silenceApplies, validClient } from '../b
 import { HOUR_MS } from '../deployment.mjs';
 import { expectEqual } from '../findings.mjs';
 import { needsMember, needsOrgAdmin, refuse } from '../rules.mjs';
-import { endLinks } from './accounts.mjs';
+import { endLinks, schedulesNothing, setDeactivated } from './accounts.mjs';
 
 const REPORTS_PER_MINUTE = 5; // The server's limit; the model allows that many per simulated day.
 const MAX_ERASED = 3;
@@ -191,11 +191,14 @@ export default {
 
     'parley user deactivate': {
         weight: 1.2,
-        async run(t, { user = chooseSanctioned(t, (each) => each.deactivated) }) {
+        async run(t, { user }) {
+            if (!user) {
+                user = chooseSanctioned(t, (each) => each.deactivated);
+                // The model does not record the notice about a message that is held.
+                if (!schedulesNothing(user)) return;
+            }
             await t.operator('user', user.deactivated ? 'activate' : 'deactivate', user.id);
-            user.deactivated = !user.deactivated;
-            endLinks(t, user, 'deactivated');
-            revocationsApply(t);
+            await setDeactivated(t, user, !user.deactivated);
         },
     },
 

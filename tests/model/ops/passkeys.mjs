@@ -2,6 +2,7 @@
 import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 
 import { ifChanged, loginOf } from '../audit_log.mjs';
+import { revoke } from '../barriers.mjs';
 import { expectEqual } from '../findings.mjs';
 import { refuse } from '../rules.mjs';
 import { signIn } from './accounts.mjs';
@@ -83,7 +84,7 @@ export default {
                 refuse(403, user.kind !== 'account', 'no password account'),
             ];
             if (await t.request(device, 'me.passkey.new', fields, rules, { once: true })) {
-                user.passkeys.push(passkey);
+                user.passkeys.push({ ...passkey, addedBy: device });
             }
         },
     },
@@ -115,7 +116,10 @@ export default {
             const rules = [refuse(403, !device.cookie, "an application's token")];
             const audit = [ifChanged(user === passkey.user && !passkey.dropped, 'passkey.remove')];
             const ok = await t.request(device, 'me.passkey.drop', fields, rules, { audit });
-            if (ok && user === passkey.user) passkey.dropped = true;
+            if (!ok || user !== passkey.user || passkey.dropped) return;
+            passkey.dropped = true;
+            const began = (client) => client !== device && client.passkey === passkey;
+            revoke(t, user.clients.filter(began), 'its passkey was removed');
         },
     },
 

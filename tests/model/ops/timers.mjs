@@ -59,12 +59,12 @@ async function scheduleBefore(t, fate, owner) {
     const fields = { at: Date.now() + HALF_DAY_MS, c: chat.id, b: { text: 'Scheduled' } };
     await add(t, author, 'timer.send', fields, []);
     for (const [name, choices] of fatesOf(chat, owner, author)[fate]) await t.do(name, choices);
-    return { chat, owner, author };
+    return { chat, owner, author, held: fate === 'reactivated' };
 }
 
-/* The message must be sent if and only if its author could send it now. */
-async function checkFired(t, { chat, owner, author }) {
-    const allowed = author.active && !mayPost(t, chat, author).some(Boolean);
+/* The message must be sent if and only if its author could send it now, and nothing has held it. */
+async function checkFired(t, { chat, owner, author, held }) {
+    const allowed = !held && author.active && !mayPost(t, chat, author).some(Boolean);
     const notices = `d/${[author.id, 'bot:reminders'].sort().join('/')}`;
     await t.eventually(async () => {
         if (!allowed) {

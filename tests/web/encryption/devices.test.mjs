@@ -6,6 +6,7 @@ import { after, before, test } from 'node:test';
 
 import { User } from '../../lib/client.mjs';
 import { shiftedClock } from '../../lib/environment.mjs';
+import { until } from '../../lib/until.mjs';
 import { connectionLost, lying, World } from './harness.mjs';
 
 let world, alice;
@@ -378,6 +379,15 @@ test('a reset that is interrupted at any request keeps the history', async () =>
     assert.deepEqual(await (await bob.another()).read(c), ['first', 'second']);
 });
 
+/* Tokens from the same second as the deactivation are revoked too. */
+async function reactivate(device) {
+    const second = Math.floor(Date.now() / 1000);
+    await world.cluster.parley('user', 'activate', device.user);
+    await until('the next second', () => Math.floor(Date.now() / 1000) > second);
+    world.tokens.delete(device.user);
+    await device.connect();
+}
+
 test('a deactivated member gets no key, and does not stop the others', async () => {
     const { bob, c } = await readerWithMessage();
     await bob.send(c, 'bye');
@@ -386,10 +396,8 @@ test('a deactivated member gets no key, and does not stop the others', async () 
     await alice.send(c, 'second');
     assert.deepEqual(await (await alice.another()).read(c), ['first', 'bye', 'second']);
 
-    await world.cluster.parley('user', 'activate', bob.user);
+    await reactivate(bob);
     await alice.send(c, 'third');
-    world.tokens.delete(bob.user);
-    await bob.connect();
     assert.deepEqual(await bob.read(c), ['first', 'bye', '<deactivated>', 'third']);
 });
 
@@ -403,10 +411,8 @@ test('a member who is deactivated during a claim gets keys as soon as they are b
     await sender.send(c, 'first');
     delete sender.intercept;
 
-    await world.cluster.parley('user', 'activate', bob.user);
+    await reactivate(bob);
     await sender.send(c, 'second');
-    world.tokens.delete(bob.user);
-    await bob.connect();
     assert.deepEqual(await bob.read(c), ['<deactivated>', 'second']);
 });
 

@@ -1,11 +1,11 @@
-/* chatd/accounts/op_password.c -- me.password: set the user's own login name and password.
+/* chatd/login/op_password.c -- me.password: set the user's own login name and password.
  *
- * This logs out all other browsers and invalidates all reset links. */
+ * This ends what the old password has granted (chatd/admin/identity.h). */
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/password.h"
 #include "chatd/accounts/reauth.h"
 #include "chatd/accounts/text.h"
-#include "chatd/live/key_logins.h"
+#include "chatd/admin/identity.h"
 
 static int read_names(struct rpc *rpc, struct slice login, struct login_change *names)
 {
@@ -61,23 +61,26 @@ static int op_me_password(struct rpc *rpc)
 
     db_set(txn, slice_str(USER_PASSWORD), hash);
     login_change_put(txn, &names, stays_confirmed(&names));
-    err = browser_log_out(
-        txn, (struct browser_filter){
-                 .except = rpc->browser, .recheck = true, .devices = &DEVICE_EXPIRY_INTENT});
+    unsigned removed_count = 0;
+    err = identity_change_credentials(rpc, txn, NULL, &removed_count);
+    if (txn->outcome.status == 0 && txn->outcome.version != 0)
+        login_change_finish(task, &names, rpc->user);
+    if (removed_count > 0) out_key_uint(rpc->reply, "passkeys_removed", removed_count);
     /* ERR_NOT_FOUND means that the account changed concurrently, for example in another browser
      * tab. */
-    if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err;
-    login_change_finish(task, &names, rpc->user);
-    return key_logins_expire(task, rpc->worker, rpc->user);
+    return err == ERR_NOT_FOUND ? ERR_BUSY : err;
 }
 
 const struct op_row PASSWORD_OPS[] = {
     {.name = "me.password",
      .guards = GUARD_ALLOW_MUTED | GUARD_NO_TOKEN,
      .reauth = &REAUTH_NEW_METHOD,
+     .audit_when = "removing passkeys",
      .run = op_me_password,
      .precheck = check_new_password,
-     .does = "Sets the user's login name and password, and logs out all their other browsers. The "
+     .does = "Sets the user's login name and password, and logs out all their other browsers. It "
+             "also removes the passkeys and holds the scheduled messages of all other logins, "
+             "including past ones. The passkey with which this browser logged in is kept. The "
              "request fails with 403 if the user authenticated with another application's token, "
              "because such a user has no Parley account.",
      .fields = FIELDS(OPTIONAL("old", STRING, "the current password, if there is one",
@@ -88,7 +91,7 @@ const struct op_row PASSWORD_OPS[] = {
                                .max = LOGIN_BYTES_MAX),
                       REQUIRED("new", STRING, "the new password: 8 characters or more",
                                .max = PASSWORD_BYTES_MAX)),
-     .answers = NO_FIELDS,
+     .answers = FIELDS(MAYBE("passkeys_removed", "int", "how many passkeys were removed, if any")),
      .example = "{\"login\":\"zoe@example.org\",\"new\":\"correct horse\"}",
      .answer = "{}"},
     {0},
