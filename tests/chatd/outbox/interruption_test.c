@@ -63,6 +63,7 @@ static struct request {
     json_t *writes;
     int txns_count;
 } whole[REQUESTS_MAX];
+static char cookie[256]; /* Requests to routes send this, unless it is empty. */
 static int cut = INT_MAX, requests_count, cuts_count;
 
 static bool is_among(const char *name, const char *names)
@@ -105,7 +106,7 @@ static json_t *send_request(struct talker *who, const char *name, json_t *args)
     char *body = json_dumps(args, 0);
     json_t *response = who != NULL ? ask(who, name, json_incref(args)) : NULL;
     json_t *ok = json_object_get(response, "ok");
-    if (who == NULL && post(&browser, 1, name, body) == 200) ok = browser.body;
+    if (who == NULL && post_as(&browser, cookie, 1, name, body) == 200) ok = browser.body;
     json_incref(ok);
     json_decref(response);
     browser_close(&browser);
@@ -201,6 +202,24 @@ static void run_threads(void)
     INTERRUPT(&alice, "send", "{\"c\":\"<GROUP>\",\"key\":\"c\",\"k\":\"msg\",\"b\":{},\"th\":2}");
 }
 
+static void run_acceptance(void)
+{
+    struct browser browser = {.cluster = &cluster};
+    char *code = invite(&browser, "");
+    cr_assert_eq(join(&browser, code, "Xena", ""), 200);
+    snprintf(cookie, sizeof(cookie), "%s", browser.cookie);
+    json_t *made = ask_ok(&alice, "chat.new", fill("{\"key\":\"accepted\"}"));
+    json_t *invitation =
+        ask_ok(&alice, "invite.new", json_pack("{s:O}", "c", json_object_get(made, "c")));
+    json_decref(interrupt(NULL, "invitation/accept",
+                          json_pack("{s:O}", "code", json_object_get(invitation, "code"))));
+    cookie[0] = '\0';
+    json_decref(invitation);
+    json_decref(made);
+    free(code);
+    browser_close(&browser);
+}
+
 static void run_accounts(void)
 {
     MUST(&alice, "org.set", "{\"channels\":[\"<GROUP>\"]}");
@@ -227,6 +246,7 @@ static void run_longer_requests(example_runner *run)
 {
     start_channel(run);
     run_threads();
+    run_acceptance();
     run_accounts();
     json_t *hook = ask_ok(&alice, "hook.new", fill(op_row_find("hook.new")->example));
     json_decref(run(&alice, "bot.remove", json_pack("{s:O}", "user", json_object_get(hook, "u"))));

@@ -483,7 +483,16 @@ static void hear_invites(void)
     const char *team = json_string_value(json_object_get(made, "c"));
     json_decref(ask_ok(&alice, "invite.new",
                        json_pack("{s:s, s:s, s:s}", "c", team, "rank", "admin", "note", "x")));
+    json_decref(ask_ok(&alice, "invite.new",
+                       json_pack("{s:s, s:s, s:I}", "c", team, "rank", "guest", "guest_until",
+                                 (json_int_t)4000000000000)));
     json_decref(ask_ok(&alice, "invites", json_object()));
+    put_attribute(&cluster, "u/visitor",
+                  (struct txn_set){.key = slice_str(USER_SEEN), .value = slice_str("1")});
+    json_decref(ask_ok(&alice, "user.role",
+                       json_pack("{s:s, s:s, s:I}", "user", "visitor", "rank", "guest",
+                                 "guest_until", (json_int_t)4000000000000)));
+    json_decref(ask_ok(&alice, "admin.users", json_pack("{s:s}", "filter", "guests")));
     json_decref(made);
 }
 

@@ -177,15 +177,13 @@ test('people from several searches are changed at once, and a refusal stops nobo
 });
 
 test('a guest gets an end date, and loses it as a member', async () => {
-    await act('Colleague 110', 'Make guest');
-    await row('Colleague 110').getByText('Guest').waitFor();
-    await act('Colleague 110', 'Set end date');
+    await act('Colleague 153', 'Set end date');
     await dialog().getByLabel('Last day of access').fill('2099-03-04');
     await press('Save', dialog());
-    const end = row('Colleague 110').getByText(/Access ends.*2099/);
+    const end = row('Colleague 153').getByText(/Access ends.*2099/);
     await end.waitFor();
-    assert.match(await cluster.parley('user', 'show', 'user10'), /guest until 2099-03-0/);
-    await act('Colleague 110', 'Make member');
+    assert.match(await cluster.parley('user', 'show', 'user53'), /guest until 2099-03-0/);
+    await act('Colleague 153', 'Make member');
     await end.waitFor({ state: 'detached' });
 });
 
