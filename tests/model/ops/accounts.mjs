@@ -26,7 +26,7 @@ export function endLinks(t, user, why) {
 }
 
 /* Deactivation ends all credentials for good, so a user who comes back needs a new one. */
-export async function setDeactivated(t, user, deactivated) {
+export async function setDeactivated(t, user, deactivated, logsIn = true) {
     const returns = user.deactivated && !deactivated;
     user.deactivated = deactivated;
     if (deactivated) {
@@ -35,7 +35,7 @@ export async function setDeactivated(t, user, deactivated) {
         revoke(t, user.clients, 'deactivated');
     } else {
         revocationsApply(t);
-        if (returns) await addTokenClient(t, user);
+        if (returns && logsIn) await addTokenClient(t, user);
     }
 }
 

@@ -191,14 +191,14 @@ export default {
 
     'parley user deactivate': {
         weight: 1.2,
-        async run(t, { user }) {
+        async run(t, { user, logsIn }) {
             if (!user) {
                 user = chooseSanctioned(t, (each) => each.deactivated);
                 // The model does not record the notice about a message that is held.
                 if (!schedulesNothing(user)) return;
             }
             await t.operator('user', user.deactivated ? 'activate' : 'deactivate', user.id);
-            await setDeactivated(t, user, !user.deactivated);
+            await setDeactivated(t, user, !user.deactivated, logsIn);
         },
     },
 

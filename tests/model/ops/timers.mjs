@@ -34,7 +34,8 @@ function chooseTimer(t) {
 function fatesOf(chat, owner, author) {
     const on = { chat, user: owner, users: [author] };
     const announcements = ['chat.set', { ...on, change: { settings: { send: 'admins' } } }];
-    const toggle = ['parley user deactivate', { user: author }];
+    // A new connection would get the notice, which the model does not record.
+    const toggle = ['parley user deactivate', { user: author, logsIn: false }];
     return {
         removed: [['chat.kick', on]],
         readded: [
