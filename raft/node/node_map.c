@@ -305,7 +305,9 @@ void map_abandon(struct node *node)
 static void map_note(struct node *node, const struct identity *map)
 {
     const struct identity *old = newest_map(node);
-    bool revokes = memcmp(&map->revoked, &old->revoked, sizeof(map->revoked)) != 0;
+    bool revokes = false;
+    for (unsigned i = 0; i < map->revoked.count; i++)
+        revokes |= !denylist_covers(&old->revoked, map->revoked.entries[i]);
     for (unsigned i = 0; i < old->nodes_count; i++)
         revokes |= identity_find(map, old->nodes[i].number) == NULL;
     node->map.heard = *map;
