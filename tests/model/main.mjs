@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { program, run as execute } from '../lib/environment.mjs';
 import { missingCoverage } from './coverage.mjs';
 import { Finding } from './findings.mjs';
+import { checkLeavers } from './leavers/rule.mjs';
 import { unknownNames } from './promises.mjs';
 import { Inconclusive } from './requests.mjs';
 import { Run, Stopped } from './run.mjs';
@@ -24,6 +25,7 @@ const { values } = parseArgs({
         patience: { type: 'string', default: '60' },
         opensearch: { type: 'string' },
         coverage: { type: 'boolean' },
+        leavers: { type: 'boolean' },
         'keep-going': { type: 'boolean' },
         trace: { type: 'boolean' },
     },
@@ -68,6 +70,17 @@ async function play(seed, endMs, coverage, findings) {
     return run;
 }
 
+/* Returns the findings of the rule for leavers, which has a cluster of its own. */
+async function playLeavers() {
+    const found = [];
+    const report = (error) =>
+        found.push(error instanceof Finding ? `${error.rule}: ${error.message}` : error.stack);
+    const start = performance.now();
+    await checkLeavers(report).catch(report);
+    console.log(`leavers: ${((performance.now() - start) / 1000).toFixed(1)} s`);
+    return found;
+}
+
 // Exit handlers end the daemons.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 // The identity provider reports at each start that it uses its defaults.
@@ -76,6 +89,7 @@ console.info = console.warn = () => {};
 const { operations } = options;
 const problems = operations.filter((op) => !STEPS[op]).map((op) => `the model does not know ${op}`);
 problems.push(...unknownNames().map((name) => `security.md names "${name}", which does not exist`));
+if (values.leavers || values.coverage) problems.push(...(await playLeavers()));
 const [coverage, findings] = [new Set(), new Map()];
 const endMs = values.minutes ? performance.now() + values.minutes * 60000 : Infinity;
 const endSeed = values.minutes ? Infinity : Number(values.seed) + Number(values.seeds);
