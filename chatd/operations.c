@@ -59,7 +59,7 @@
     X(PUSH_CHECK_OPS)    /* doctor/ */     \
     X(REPORT_OPS)        /* moderation/ */ \
     X(REPORTS_OPS)       /* moderation/ */ \
-    X(SILENCE_OPS)       /* moderation/ */ \
+    X(SILENCE_OPS)       /* admin/ */      \
     X(ADMIN_USER_OPS)    /* admin/ */      \
     X(USER_COUNT_OPS)    /* admin/ */      \
     X(SETTINGS_OPS)      /* admin/ */      \
@@ -82,6 +82,7 @@
     X(PASSKEY_OPS)       /* accounts/ */   \
     X(SESSIONS_OPS)      /* accounts/ */   \
     X(IDENTITY_OPS)      /* admin/ */      \
+    X(ERASE_OPS)         /* erasure/ */    \
     X(INVITE_OPS)        /* accounts/ */   \
     X(RESET_OPS)         /* login/ */      \
     X(STREAM_APPEND_OPS) /* streams/ */    \

@@ -1,6 +1,5 @@
 /* admin/chat_restore/hidden.c -- undoes a deletion of the last 7 days, which needs no backup. */
 #include "admin/chat_restore/chat_restore.h"
-#include "admin/cli/audit.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/life_cycle/undelete.h"
@@ -40,7 +39,6 @@ int hidden_restore(struct cli *cli, const char *typed, bool *found)
     struct task *task = cli->link->task;
     struct slice chat = {0}, other = {0};
     struct group_state state = {0};
-    struct audit *audit;
     unsigned count = 0;
     int err = find_hidden(task, slice_str(typed), &chat, &count);
     *found = count > 0;
@@ -57,13 +55,8 @@ int hidden_restore(struct cli *cli, const char *typed, bool *found)
     if (other.len > 0)
         return cli_fail(EXIT_FAILED, "the public channel %s has this title now: pass --title",
                         (const char *)other.data);
-    if (err == 0 && !options->dry_run) {
-        int rv = record_begin(cli, cli->link, "chat.undelete", chat.data,
-                              state.rules.open ? title.data : "", &audit);
-        if (rv != 0) return rv;
+    if (err == 0 && !options->dry_run)
         err = RETRY_CONFLICTS(task, undelete_once(task, chat, title));
-        record_end(cli->link, audit, err);
-    }
     if (err != 0) return cli_fail(EXIT_FAILED, "cannot bring back the channel: %s", err_text(err));
     return output_result(
         json_pack("{s:s, s:s, s:o, s:b, s:b}", "c", chat.data, "source", chat.data, "title",

@@ -58,15 +58,35 @@ static int write_record(const struct cli *cli, struct cli_link *link, const char
     audit_begin(audit, link->client, task_wake, link->task);
     int err = task_wait(link->task);
     if (err != 0) audit_end(audit, err, NULL, NULL);
+    if (err == 0 && link->task->actor != NULL) link->task->actor->open_count++;
     *out = err == 0 ? audit : NULL;
     return err;
 }
 
+static void report_unrecorded(int err)
+{
+    (void)cli_fail(EXIT_FAILED,
+                   "nothing was changed, because the audit log cannot be written: %s%s",
+                   err_text(err), err == ERR_NO_LEADER ? "; run `parley status` for advice" : "");
+}
+
 static int fail_unrecorded(int err)
 {
-    return cli_fail(EXIT_FAILED,
-                    "nothing was changed, because the audit log cannot be written: %s%s",
-                    err_text(err), err == ERR_NO_LEADER ? "; run `parley status` for advice" : "");
+    report_unrecorded(err);
+    return EXIT_FAILED;
+}
+
+void record_changes(const struct cli *cli)
+{
+    struct task *task = cli->link->task;
+    char *by = task_alloc(task, CERT_TEXT_BYTES), *from = task_alloc(task, FROM_BYTES);
+    find_name(cli, by);
+    find_from(from);
+    task->actor = task_alloc(task, sizeof(*task->actor));
+    *task->actor = (struct audit_actor){.is_operator = true,
+                                        .by = slice_str(by),
+                                        .from = slice_str(from),
+                                        .on_error = report_unrecorded};
 }
 
 int record_begin(const struct cli *cli, struct cli_link *link, const char *what, const char *on,
@@ -87,6 +107,7 @@ int record_begin_copy(const struct cli *cli, struct cli_link *link, const char *
 
 void record_end(struct cli_link *link, struct audit *audit, int err)
 {
+    if (audit != NULL && link->task->actor != NULL) link->task->actor->open_count--;
     audit_end(audit, err, ended, link->task);
     (void)task_wait(link->task);
 }

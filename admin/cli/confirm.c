@@ -1,6 +1,7 @@
 /* admin/cli/confirm.c -- cli_acts: before a command changes a cluster, say which one that is. */
 #include <stdio.h>
 
+#include "admin/cli/audit.h"
 #include "admin/cli/survey.h"
 #include "log/base/bytes.h"
 
@@ -66,5 +67,7 @@ int cli_acts(struct cli *cli)
 int cli_connect_to_change(struct cli *cli)
 {
     int rv = cli_acts(cli);
-    return rv == 0 ? cli_connect(cli) : rv;
+    if (rv == 0) rv = cli_connect(cli);
+    if (rv == 0) record_changes(cli);
+    return rv;
 }

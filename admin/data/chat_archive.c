@@ -1,5 +1,4 @@
 /* admin/data/chat_archive.c -- parley chat archive, chat unarchive and chat delete. */
-#include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
 #include "admin/cli/prompt.h"
 #include "admin/data/deletion_preview.h"
@@ -12,12 +11,10 @@ enum { ATTEMPTS_MAX = 8 };
 
 #define GROUP_ARGUMENT_HELP "CHANNEL is a channel's id from `parley chat list`, or its exact title."
 
-static const struct {
-    const char *audited, *done;
-} ACTIONS[] = {[GROUP_ARCHIVE] = {"chat.archive", "archived"},
-               [GROUP_UNARCHIVE] = {"chat.unarchive", "unarchived"},
-               [GROUP_DELETE] = {"chat.delete", "deleted"},
-               [GROUP_PURGE] = {"chat.delete", "deleted"}};
+static const char *const DONE[] = {[GROUP_ARCHIVE] = "archived",
+                                   [GROUP_UNARCHIVE] = "unarchived",
+                                   [GROUP_DELETE] = "deleted",
+                                   [GROUP_PURGE] = "deleted"};
 
 struct delete_options {
     struct deletion_options deletion;
@@ -60,7 +57,6 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
     const char *chat = cli->words[0];
     json_t *amount = NULL;
     struct group_state state;
-    struct audit *audit;
     int rv = find_chat_check(chat, FIND_GROUP);
     if (rv == 0) rv = dry_run ? cli_connect(cli) : cli_connect_to_change(cli);
     if (rv == 0) rv = find_chat(cli->link, chat, FIND_GROUP, &chat);
@@ -71,13 +67,7 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
         rv = preview_deletion(cli->link, &state, action == GROUP_PURGE, dry_run, &amount);
     if (err == 0 && dry_run && state.held) err = ERR_PERM;
     if (rv != 0 || (err == 0 && dry_run)) return rv;
-    if (err == 0) {
-        const char *title = state.rules.open ? state.title.data : "";
-        rv = record_begin(cli, cli->link, ACTIONS[action].audited, chat, title, &audit);
-        if (rv != 0) return rv;
-        err = apply(cli->link->task, &state, action);
-        record_end(cli->link, audit, err);
-    }
+    if (err == 0) err = apply(cli->link->task, &state, action);
     if (err == ERR_NO_STREAM) return cli_fail(EXIT_FAILED, "%s: no such channel", chat);
     if (err == ERR_PERM && state.hold_version != 0)
         return cli_fail(EXIT_FAILED, "%s was not deleted, because it is under a legal hold", chat);
@@ -92,7 +82,7 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
         output_note("parley: for 7 days, `parley chat restore %s` brings it back\n", chat);
     return output_result(json_pack("{s:s, s:o, s:O*}", "c", chat, "seq", json_of_uint(state.last),
                                    "deleting", amount),
-                         "%s %s\n", ACTIONS[action].done, chat);
+                         "%s %s\n", DONE[action], chat);
 }
 
 static int run_archive(struct cli *cli)

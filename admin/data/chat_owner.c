@@ -70,10 +70,15 @@ static int change_owner(struct cli *cli, const char *chat, const char *user, con
         return cli_fail(EXIT_FAILED, "%s is deactivated: choose an active member", name);
 
     const char *how = task_format(task, "to %s", user).data;
-    int rv = record_begin(cli, cli->link, "chat.owner", chat, how, &audit);
-    if (rv != 0) return rv;
-    err = chat_owner_set(task, slice_str(chat), slice_str(user));
-    record_end(cli->link, audit, err);
+    struct item_view item;
+    struct member_value member;
+    err = db_get(task, slice_str(chat), KEY(CHAT_MEMBER, slice_str(user)), &item);
+    if (err == 0 && (member_decode(item.value, &member) != 0 || member.role != ROLE_OWNER)) {
+        int rv = record_begin(cli, cli->link, "chat.owner", chat, how, &audit);
+        if (rv != 0) return rv;
+        err = chat_owner_set(task, slice_str(chat), slice_str(user));
+        record_end(cli->link, audit, err);
+    }
     if (err == ERR_NOT_FOUND)
         return cli_fail(EXIT_FAILED, "%s is not in %s: choose one of its members", name, chat);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", chat, err_text(err));

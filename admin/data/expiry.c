@@ -21,12 +21,6 @@ const struct command_option EXPIRY_OPTIONS[] = {
     {0},
 };
 
-const char *expiry_audit_text(struct task *task, struct slice policy, struct expiry_options options)
-{
-    const char *flag = options.undo ? " (--undo)" : options.now ? " (--now)" : "";
-    return task_format(task, "%s%s", (const char *)policy.data, flag).data;
-}
-
 json_t *expiry_print_undo(struct task *task, struct retention_undo undo, const char *command)
 {
     char until[DATE_TEXT_BYTES];

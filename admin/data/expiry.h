@@ -31,8 +31,4 @@ MUST_CHECK int expiry_review_policy(struct cli_link *link, struct slice stream,
                                     struct retention policy, struct expiry_options options,
                                     json_t **amount);
 
-/* Return the audit log's text for a change, in the task's memory. `policy` is a C string. */
-const char *expiry_audit_text(struct task *task, struct slice policy,
-                              struct expiry_options options);
-
 #endif /* ADMIN_DATA_EXPIRY_H_ */

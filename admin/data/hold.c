@@ -47,10 +47,12 @@ static int change(struct cli *cli, const char *chat, bool held, seq_t encrypted,
     if (held && encrypted == 0) roster_if_plain(txn);
     db_set_or_drop(txn, slice_str(KEEP_HOLD), slice_str(value));
     const struct intent lift = {&HOLD_LIFT_INTENT, .stream = slice_str(chat)};
-    int err = held ? 0 : outbox_enqueue(cli->link->task, &lift);
-    if (err == 0) err = sync_commit(txn);
+    bool unchanged;
+    int err = db_changes_nothing(txn, &unchanged);
+    if (err == 0 && !held) err = outbox_enqueue(cli->link->task, &lift);
+    if (err == 0 && !unchanged) err = sync_commit(txn);
     if (err == 0 && !held) err = hold_purge(cli->link->task, slice_str(chat));
-    record_end(cli->link, audit, err);
+    record_end(cli->link, audit, unchanged ? AUDIT_UNCHANGED : err);
     if (err != 0)
         return cli_fail(EXIT_FAILED, "%s: %s; run the command again", chat, err_text(err));
     if (encrypted != 0)

@@ -163,8 +163,14 @@ int hot_rules_set(struct cli *cli, enum hot_kind kind, struct hot_rule rule)
              kind == HOT_KINDS ? "all chats" : KINDS[kind].name);
     if (rv == 0) rv = record_begin(cli, cli->link, "cold.rule", "", how, &audit);
     if (rv != 0) return rv;
-    int err = hot_rules_write(cli->link, kind, rule);
-    record_end(cli->link, audit, err);
+    struct hot_rule before[HOT_KINDS] = {0};
+    int err = hot_rules_read(cli->link, before);
+    bool same = true;
+    for (unsigned i = 0; i < HOT_KINDS; i++)
+        if (kind == HOT_KINDS || kind == i)
+            same &= before[i].mode == rule.mode && before[i].age_ms == rule.age_ms;
+    if (err == 0) err = hot_rules_write(cli->link, kind, rule);
+    record_end(cli->link, audit, err == 0 && same ? AUDIT_UNCHANGED : err);
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED,
                     "the rule may have been set for only some chats; run the command again: %s",

@@ -1,5 +1,4 @@
 /* admin/data/keep.c -- parley retention: show or set the retention policy of a stream. */
-#include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"
 #include "admin/cli/prompt.h"
@@ -126,7 +125,6 @@ static int change(struct cli *cli, const char *name, const struct retention *wan
     struct retention policy;
     struct retention_undo undo;
     struct stream_head before;
-    struct audit *audit;
     /* Read first: a write would create a missing stream. */
     int err = retention_read(task, stream, &policy, &undo);
     if (err == 0) err = db_head(task, stream, &before);
@@ -141,11 +139,7 @@ static int change(struct cli *cli, const char *name, const struct retention *wan
     int rv = options.now ? refuse_now(cli, stream, policy) : 0;
     if (rv == 0) rv = expiry_review_policy(cli->link, stream, policy, options, amount);
     if (rv != 0 || options.dry_run) return rv;
-    const char *how = expiry_audit_text(task, retention_text(task, policy), options);
-    rv = record_begin(cli, cli->link, "keep", name, how, &audit);
-    if (rv != 0) return rv;
     err = retention_set(task, stream, policy, options.now);
-    record_end(cli->link, audit, err);
     if (err == 0 && options.undo) await_undo(cli->link, stream, before.first);
     return fail(cli, err);
 }

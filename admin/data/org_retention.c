@@ -1,5 +1,4 @@
 /* admin/data/org_retention.c -- parley org retention: the default retention of chats. */
-#include "admin/cli/audit.h"
 #include "admin/cli/prompt.h"
 #include "admin/data/expiry.h"
 #include "admin/data/hot_rule.h"
@@ -28,14 +27,7 @@ static const char *const KIND_NAMES[RETENTION_KINDS] = {"channels", "direct chat
 static int set_rules(struct cli *cli, enum retention_kind kind, uint64_t days,
                      struct expiry_options options)
 {
-    struct cli_link *link = cli->link;
-    struct audit *audit;
-    const char *how =
-        expiry_audit_text(link->task, retention_default_text(link->task, kind, days), options);
-    int rv = record_begin(cli, link, "org.keep", "", how, &audit);
-    if (rv != 0) return rv;
-    int err = retention_set_default(link->task, kind, days, options.now);
-    record_end(link, audit, err);
+    int err = retention_set_default(cli->link->task, kind, days, options.now);
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED,
                     "the policy may have been set for only some chats; run the command again: %s",

@@ -158,6 +158,7 @@ static int apply(struct cli *cli, const char *action, struct namespace_change ch
     if (change.create != (namespace.quota == 0))
         return fail(namespace.name, change.create ? ERR_EXISTS : ERR_NOT_FOUND);
     change.name = slice_str(namespace.name);
+    const struct namespace before = namespace;
     if (change.quota > 0) namespace.quota = change.quota;
     if (change.throttle != THROTTLE_UNCHANGED)
     namespace.unthrottled = change.throttle == THROTTLE_OFF;
@@ -171,7 +172,11 @@ static int apply(struct cli *cli, const char *action, struct namespace_change ch
     rv = record_begin(cli, cli->link, action, subject(cli), limits, &audit);
     if (rv != 0) return rv;
     int err = namespace_change(cli->link->task, &change);
-    record_end(cli->link, audit, err);
+    bool same = !change.new_token && before.quota == namespace.quota &&
+                before.unthrottled == namespace.unthrottled &&
+                before.key_ttl_ms == namespace.key_ttl_ms &&
+                before.lag_warning_ms == namespace.lag_warning_ms;
+    record_end(cli->link, audit, err == 0 && same ? AUDIT_UNCHANGED : err);
     if (err != 0) return fail(namespace.name, err);
     json_t *json = json_of(&namespace);
     if (!change.new_token) return output_result(json, "%s: %s\n", namespace.name, limits);

@@ -5,9 +5,11 @@
 #include "admin/cli/dates.h"
 #include "admin/users/people.h"
 #include "chatd/db/audit.h"
+#include "chatd/db/life_cycle/undelete.h"
 #include "chatd/proto/audit_text.h"
 #include "chatd/proto/json.h"
 #include "log/base/bytes.h"
+#include "log/base/escape.h"
 
 enum {
     PAGE_ENTRIES = 1000,
@@ -25,8 +27,8 @@ static const struct command_option OPTIONS[] = {
     {"since", "DATE", "Start at this time, in UTC (default: 30 days ago)",
      OPTION_DATE(audit_options, since_ms)},
     {"user", "USER",
-     "Show only actions performed by USER or affecting USER, which may be a user, an operator or a "
-     "chat id",
+     "Show only actions performed by USER or affecting USER, which may be a user, an operator, a "
+     "chat id or a channel's title",
      OPTION_NONEMPTY(audit_options, who)},
     {"action", "ACTION",
      "Show only entries with this action (such as user.role) or action prefix (such as user)",
@@ -44,12 +46,19 @@ struct audit_log {
     uint64_t printed_count;
 };
 
-/* Return the display name of `user`, or NULL if it has none or is not a user id. */
+/* Return the display name of a user or the title of a channel, or NULL if `user` has neither. Names
+ * are looked up now, because the log must not keep those that were erased. */
 static const char *name_of(struct audit_log *log, const char *user)
 {
-    if (!id_valid(slice_str(user))) return NULL;
+    bool is_channel = chat_parse(slice_str(user), NULL, NULL) == CHAT_GROUP;
+    if (!is_channel && !id_valid(slice_str(user))) return NULL;
     if (json_object_size(log->names) == NAMES_MAX) json_object_clear(log->names);
-    if (json_object_get(log->names, user) == NULL) {
+    if (json_object_get(log->names, user) == NULL && is_channel) {
+        struct group_state group;
+        bool found = hidden_state_read(log->link->task, slice_str(user), &group) == 0;
+        json_t *title = found && group.title.len > 0 ? json_of_text(group.title) : NULL;
+        json_object_set_new(log->names, user, json_pack("{s:o*}", "name", title));
+    } else if (json_object_get(log->names, user) == NULL) {
         struct person_view person = {0};
         snprintf(person.id, sizeof(person.id), "%s", user);
         /* If this fails, only the id is printed. */
@@ -64,12 +73,29 @@ static const char *name_of(struct audit_log *log, const char *user)
     return json_string_value(json_object_get(json_object_get(log->names, user), "name"));
 }
 
-/* Format `who` as "Anna (u3kdkqz6vnx2c5ab)", or leave it as is if it has no display name. Guests
- * also get " (guest)"; bots need no label, because their ids are recognizable. A formatted result
- * is in the task's memory. */
-static const char *label_of(struct audit_log *log, const char *who)
+static const char *channel_label(struct task *task, const char *title, const char *id)
 {
+    struct buf *text = task_buf(task);
+    escape_text(slice_str(title), text);
+    return task_format(task, "#%.*s (%s)", (int)text->len, (const char *)text->data, id).data;
+}
+
+/* Format `who` as "Anna (u3kdkqz6vnx2c5ab)" or "#general (c/...)", or leave it as is if it has no
+ * display name. Guests also get " (guest)"; bots need no label, because their ids are recognizable.
+ * A formatted result is in the task's memory. */
+static const char *label_of(void *arg, struct slice id)
+{
+    struct audit_log *log = arg;
+    const char *who = task_copy(log->link->task, id).data;
+    struct slice first, second;
+    enum chat_kind kind = chat_parse(id, &first, &second);
+    if (kind == CHAT_DIRECT)
+        return task_format(log->link->task, "the direct chat of %s and %s", label_of(log, first),
+                           label_of(log, second))
+            .data;
     struct person_view person = {.name = (char *)name_of(log, who)};
+    if (kind == CHAT_GROUP && person.name != NULL)
+        return channel_label(log->link->task, person.name, who);
     bool guest = json_is_true(json_object_get(json_object_get(log->names, who), "guest"));
     if (person.name == NULL && !guest) return who;
     snprintf(person.id, sizeof(person.id), "%s", who);
@@ -83,7 +109,7 @@ static const char *label_of(struct audit_log *log, const char *who)
 static void print_row(struct audit_log *log, int64_t time_ms, const json_t *entry)
 {
     struct task *task = log->link->task;
-    const char *by = label_of(log, json_member_text(entry, "by"));
+    const char *by = label_of(log, slice_str(json_member_text(entry, "by")));
     const char *certificate = json_member_text(entry, "operator");
     const char *from = json_member_text(entry, "from"), *end = json_member_text(entry, "end");
     if (by[0] == '\0') /* An operator without a certificate is recorded as "operator". */
@@ -93,9 +119,13 @@ static void print_row(struct audit_log *log, int64_t time_ms, const json_t *entr
 
     struct buf *text = task_buf(task);
     const char *what = json_member_text(entry, "what"), *how = json_member_text(entry, "how");
-    const char *on = label_of(log, json_member_text(entry, "on"));
+    const char *id = json_member_text(entry, "on"), *on = label_of(log, slice_str(id));
+    /* A purged channel has no title to look up, but these entries recorded a public one. */
+    bool has_title =
+        starts_with(what, "chat.") && (strstr(what, "archive") || strstr(what, "delete"));
+    if (has_title && how[0] != '\0' && name_of(log, id) == NULL) on = channel_label(task, how, id);
     if (end[0] == '\0' || strcmp(end, "done") == 0) {
-        audit_describe(what, on, how, text);
+        audit_describe(what, on, how, (struct audit_names){label_of, log}, text);
     } else { /* Do not use audit_describe, whose wording implies that the action succeeded. */
         buf_printf(text, "attempted %s", what);
         if (on[0] != '\0') buf_printf(text, " on %s", on);
@@ -110,7 +140,8 @@ static void print_row(struct audit_log *log, int64_t time_ms, const json_t *entr
     output_row(&log->table, NULL, "%s\t%s\t%s", date, by, (const char *)text->data);
 }
 
-/* Print the entry as it was recorded, adding its id, its time and the users' display names. */
+/* Print the entry as it was recorded, adding its id, its time and the names of its users and
+ * channel. */
 static void print_json(struct audit_log *log, const struct record_view *record, json_t *entry)
 {
     static const char *const USERS[][2] = {{"by", "by_name"}, {"on", "on_name"}};

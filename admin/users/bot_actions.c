@@ -1,10 +1,10 @@
 /* admin/users/bot_actions.c -- parley bot actions. */
-#include "admin/cli/audit.h"
 #include "admin/users/bot_setup.h"
 #include "admin/users/people.h"
 #include "chatd/bots/action_server.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/relay.h"
+#include "chatd/db/audit.h"
 #include "log/base/bytes.h"
 
 static const struct command_option OPTIONS[] = {
@@ -63,7 +63,6 @@ static int run(struct cli *cli)
 {
     const struct bot_options *options = cli->options;
     char site[CLI_PATH_BYTES] = "";
-    struct audit *audit;
     int rv = check_options(options);
     if (rv == 0 && !options->remove) rv = page_url(cli, options->url, site);
     if (rv == 0) rv = cli_connect_to_change(cli);
@@ -74,14 +73,11 @@ static int run(struct cli *cli)
     if (!id_is_bot(slice_str(bot->id)) || bot->off)
         return cli_fail(EXIT_USAGE, "%s is not a bot, or was removed; see `parley bot list`",
                         cli->words[0]);
-    rv = record_begin(cli, cli->link, "bot.actions", bot->id, "", &audit);
-    if (rv != 0) return rv;
     struct action_server server = {.url = slice_str(options->to), .site = slice_str(site)};
     struct db_txn *txn = db_txn(cli->link->task, slice_str(HOOKS_STREAM));
     int err = options->remove ? 0 : choose_key(txn, slice_str(bot->id), options->slack, &server);
     action_server_put(txn, slice_str(bot->id), &server);
-    if (err == 0) err = db_commit(txn);
-    record_end(cli->link, audit, err);
+    if (err == 0) err = audit_commit(txn, "bot.actions", slice_str(bot->id), slice_str(""));
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
     return print_settings(bot->id, &server);
 }

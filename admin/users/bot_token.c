@@ -31,17 +31,22 @@ static int find_bot(struct cli *cli, struct bot *bot)
     return cli_fail(EXIT_USAGE, "%s is not a bot; see `parley bot list`", cli->words[0]);
 }
 
-static int change_bot(struct cli *cli, const char *action, struct bot *bot,
-                      int (*change)(struct task *task, struct bot *bot))
+static int check_result(const struct cli *cli, int err)
 {
-    struct audit *audit;
-    int rv = record_begin(cli, cli->link, action, bot->id.data, "", &audit);
-    if (rv != 0) return rv;
-    int err = change(cli->link->task, bot);
-    record_end(cli->link, audit, err);
     if (err == 0) return 0;
     return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0],
                     err == ERR_NOT_FOUND ? "no such bot, or it was removed" : err_text(err));
+}
+
+static int change_secret(struct cli *cli, struct bot *bot,
+                         int (*change)(struct task *task, struct bot *bot))
+{
+    struct audit *audit;
+    int rv = record_begin(cli, cli->link, "bot.token", bot->id.data, "", &audit);
+    if (rv != 0) return rv;
+    int err = change(cli->link->task, bot);
+    record_end(cli->link, audit, err);
+    return check_result(cli, err);
 }
 
 /* Issue a new token, and make the operator the bot's owner. A webhook's bot keeps its owner,
@@ -77,7 +82,7 @@ static int replace_url(struct cli *cli, struct bot *bot, const char *given_page)
     char page[CLI_PATH_BYTES];
     int rv = find_webhook_chat(cli->link->task, bot);
     if (rv == 0) rv = page_url(cli, given_page, page);
-    if (rv == 0) rv = change_bot(cli, "bot.token", bot, bot_adopt);
+    if (rv == 0) rv = change_secret(cli, bot, bot_adopt);
     if (rv != 0) return rv;
     struct slice url =
         task_format(cli->link->task, "%s/hooks/%s", page, (const char *)bot->token.data);
@@ -97,20 +102,15 @@ static int run_token(struct cli *cli)
     int err = bot_read_limits(cli->link->task, &bot);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
     rv = bot_apply_limits(cli, &options->limits, &bot);
-    if (rv == 0) rv = change_bot(cli, "bot.token", &bot, replace_token);
+    if (rv == 0) rv = change_secret(cli, &bot, replace_token);
     return rv != 0 ? rv : bot_print_token(&bot);
-}
-
-static int remove_bot(struct task *task, struct bot *bot)
-{
-    return bot_remove(task, bot->id, slice_str("operator"));
 }
 
 static int run_remove(struct cli *cli)
 {
     struct bot bot = {0};
     int rv = find_bot(cli, &bot);
-    if (rv == 0) rv = change_bot(cli, "bot.remove", &bot, remove_bot);
+    if (rv == 0) rv = check_result(cli, bot_remove(cli->link->task, bot.id, slice_str("operator")));
     if (rv != 0) return rv;
     const char *id = bot.id.data;
     return output_result(json_pack("{s:s}", "user", id), "removed %s\n", id);

@@ -1,18 +1,86 @@
 /* admin/users/org.c -- parley org visibility, addresses, notifications, notify-default,
  * second-factor and encrypt: settings for the whole organization. */
-#include "admin/cli/audit.h"
+#include <stdlib.h>
+
+#include "admin/cli/prompt.h"
+#include "admin/users/people.h"
 #include "chatd/admin/settings.h"
+#include "chatd/live/permit.h"
+
+enum { BLOCKED_NAMES_MAX = 50 };
+
+struct factor_options {
+    bool yes;
+};
+
+static const struct command_option FACTOR_OPTIONS[] = {
+    {"yes", NULL, "Do not ask before blocking users", OPTION_FLAG(factor_options, yes)},
+    {0},
+};
+
+struct blocked {
+    struct task *task;
+    enum factor_policy before, after;
+    uint64_t count;
+    int err;
+};
+
+static void print_if_blocked(void *arg, const struct person_view *person)
+{
+    struct blocked *blocked = arg;
+    bool lacks = false;
+    if (blocked->err == 0 && factor_required(blocked->after, person->admin) &&
+        !factor_required(blocked->before, person->admin))
+        blocked->err = person_lacks_factor(blocked->task, person, &lacks);
+    if (!lacks || ++blocked->count > BLOCKED_NAMES_MAX) return;
+    if (blocked->count == 1)
+        output_note("parley: this blocks these users until they set up or use a second factor:\n");
+    char *name = person_text(person);
+    output_note("  %s\n", name);
+    free(name);
+}
+
+/* List the users whom the new second-factor policy blocks, and in a terminal, ask to continue. */
+static int review_blocked(struct cli *cli, const struct org_value *policy)
+{
+    struct task *task = cli->link->task;
+    const struct factor_options *options = cli->options;
+    const struct org_value *current;
+    int err = setting_read(task, &ORG_SETTINGS[SETTING_SECOND_FACTOR], &current);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
+    struct blocked blocked = {task, factor_policy_of(slice_str(current->name)),
+                              .after = factor_policy_of(slice_str(policy->name))};
+    if (blocked.after <= blocked.before) return 0;
+    char after[DIRECTORY_KEY_BYTES + 1] = "", next[sizeof(after)];
+    const struct people_query wanted = {
+        .words = "",
+        .after = after,
+        .limit = PAGE_PEOPLE,
+        .no_bots = true,
+        .list = blocked.after == FACTOR_FOR_ADMINS ? DIRECTORY_ADMINS : 0};
+    const struct task_block *mark = task_mark(task);
+    do {
+        err = people_list(task, &wanted, print_if_blocked, &blocked, next);
+        if (err == 0) err = blocked.err;
+        if (err != 0) return cli_fail(EXIT_FAILED, "cannot list the users: %s", err_text(err));
+        memcpy(after, next, sizeof(after));
+        task_free_since(task, mark);
+    } while (after[0] != '\0');
+    if (blocked.count > BLOCKED_NAMES_MAX)
+        output_note("  and %" PRIu64 " more\n", blocked.count - BLOCKED_NAMES_MAX);
+    bool asks = blocked.count > 0 && !options->yes && prompt_possible();
+    if (!asks || prompt_continue(cli->link)) return 0;
+    return cli_fail(EXIT_FAILED, "nothing was changed");
+}
 
 static int store(struct cli *cli, const struct org_setting *setting, const char *name)
 {
-    struct audit *audit;
     const struct org_value *value = setting_value(setting, slice_str(name));
     if (value == NULL) return cli_fail(EXIT_USAGE, "%.80s: expected %s", name, setting->expected);
     int rv = cli_connect_to_change(cli);
-    if (rv == 0) rv = record_begin(cli, cli->link, setting->action, "", name, &audit);
+    if (rv == 0 && setting == &ORG_SETTINGS[SETTING_SECOND_FACTOR]) rv = review_blocked(cli, value);
     if (rv != 0) return rv;
     int err = setting_write(cli->link->task, setting, value);
-    record_end(cli->link, audit, err);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
 }
 
@@ -119,9 +187,11 @@ const struct command COMMAND_ORG_SECOND_FACTOR = {
     .summary = "Show or set who must use two-factor authentication",
     .details =
         "The default is `optional`. An authenticator app or a passkey meets the requirement. It "
-        "does not apply to single sign-on, tokens or bots.",
+        "does not apply to single sign-on, tokens or bots. The command first lists the users whom "
+        "it blocks, and in a terminal asks whether to continue.",
     .example = "parley org second-factor admins",
     .shared = CLI_CLUSTER,
+    COMMAND_OPTIONS(factor_options, FACTOR_OPTIONS),
     .run = run_second_factor,
 };
 

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 
-#include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
 #include "chatd/db/photo.h"
 #include "chatd/proto/out.h"
@@ -62,7 +61,6 @@ static int read_channels(struct cli_link *link, const char *text, struct org_cha
 static int change_profile(struct cli *cli, struct org_change *change)
 {
     const struct profile_options *options = cli->options;
-    struct audit *audit;
     if (change->name.len > ORG_NAME_BYTES_MAX || utf8_valid_bytes(change->name) != change->name.len)
         return cli_fail(EXIT_USAGE, "--name: expected at most %d bytes of UTF-8",
                         ORG_NAME_BYTES_MAX);
@@ -76,11 +74,8 @@ static int change_profile(struct cli *cli, struct org_change *change)
         return cli_fail(EXIT_USAGE, "--domains: expected " ORG_DOMAINS_FORMAT);
     if (change->has_logo) rv = read_logo(task, options->logo, &change->logo);
     if (rv == 0 && change->has_channels) rv = read_channels(cli->link, options->channels, change);
-    const char *details = task_copy(task, org_change_text(task, change)).data;
-    if (rv == 0) rv = record_begin(cli, cli->link, "org.set", "", details, &audit);
     if (rv != 0) return rv;
     int err = org_change_apply(task, change);
-    record_end(cli->link, audit, err);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s", err_text(err));
 }
 

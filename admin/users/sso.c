@@ -204,8 +204,9 @@ static int unlink_user(struct cli *cli)
     if (rv == 0) rv = record_begin(cli, cli->link, "user.unlink", user->id, "", &audit);
     if (rv != 0) return rv;
     struct slice id = slice_str(user->id);
-    int err = replace_links(account_txn(cli->link->task, id), id, slice_str(""));
-    record_end(cli->link, audit, err);
+    struct db_txn *txn = account_txn(cli->link->task, id);
+    int err = replace_links(txn, id, slice_str(""));
+    record_end(cli->link, audit, err == 0 && txn->txn.sets_count == 0 ? AUDIT_UNCHANGED : err);
     /* The provider will never report this user's groups again. */
     static const struct oidc_person NO_GROUPS = {.groups_known = true};
     if (err == 0) err = oidc_groups_sync(cli->link->task, NULL, id, &NO_GROUPS);

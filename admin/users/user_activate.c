@@ -37,8 +37,6 @@ static int deactivate(struct cli *cli)
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     const struct user_change change = {
-        .action = "user.deactivate",
-        .details = "",
         .state = user_state_active(cli->link->task, false),
         .result = "is deactivated and can no longer log in; their sessions and tokens are revoked",
         .json_key = "active",
@@ -60,8 +58,6 @@ static int activate(struct cli *cli)
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     const struct user_change change = {
-        .action = "user.activate",
-        .details = "",
         .state = user_state_active(cli->link->task, true),
         .result = "is active and can log in",
         .then = explain_new_login,

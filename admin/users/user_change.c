@@ -3,23 +3,18 @@
 
 #include <stdlib.h>
 
-#include "admin/cli/audit.h"
 #include "chatd/erasure/erase.h"
 
 static int apply(struct cli *cli, const struct user_change *change, struct person_view *user)
 {
     struct cli_link *link = cli->link;
-    struct audit *audit;
     int rv = change->restricts ? people_find_to_restrict(link, cli->words[0], user)
                                : people_find(link, cli->words[0], change->allow_new, user);
-    if (rv != 0) return rv;
-    rv = record_begin(cli, link, change->action, user->id, change->details, &audit);
     if (rv != 0) return rv;
 
     struct db_txn *txn = db_txn(link->task, KEY(USER_STREAM, slice_str(user->id)));
     db_if_absent(txn, intent_key(link->task, &(struct intent){.kind = &ERASURE_INTENT}));
     int err = user_state_commit(txn, &change->state);
-    record_end(link, audit, err);
     if (err == ERR_REJECTED)
         return cli_fail(EXIT_FAILED, "%s is being erased, which cannot be undone", cli->words[0]);
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));

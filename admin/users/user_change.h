@@ -6,7 +6,6 @@
 #include "chatd/admin/user_state.h"
 
 struct user_change {
-    const char *action, *details; /* For the audit log. */
     struct user_state state;
     bool allow_new; /* The user need not have logged in yet. */
     bool restricts; /* The change revokes rights, so find the user with people_find_to_restrict. */
@@ -20,8 +19,8 @@ struct user_change {
     void (*then)(struct task *task, const char *user);
 };
 
-/* Find the user that the first argument names, record the change in the audit log, apply it, and
- * print the result. `cli` must be connected. Returns the exit code. */
+/* Find the user that the first argument names, apply the change, and print the result. `cli` must
+ * be connected. Returns the exit code. */
 int user_change(struct cli *cli, const struct user_change *change);
 
 #endif /* ADMIN_USERS_USER_CHANGE_H_ */

@@ -1,5 +1,4 @@
 /* admin/users/user_identity.c -- parley user set-login and user logout. */
-#include "admin/cli/audit.h"
 #include "admin/users/people.h"
 #include "chatd/admin/identity.h"
 #include "chatd/mail/mail.h"
@@ -30,16 +29,11 @@ static int set_login(struct cli *cli)
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct person_view *user = person_new(cli->link->task);
-    struct audit *audit;
     rv = people_find(cli->link, cli->words[0], false, user);
-    if (rv == 0)
-        rv = record_begin(cli, cli->link, "user.login", user->id,
-                          request.confirmed ? IDENTITY_CONFIRMED : "", &audit);
     if (rv != 0) return rv;
 
     request.user = slice_str(user->id);
     int err = identity_set_login(cli->link->task, &request);
-    record_end(cli->link, audit, err);
     if (err == 0 && !request.changed)
         return person_result(user, "already has this login; nothing was changed");
     if (err == ERR_EXISTS)
@@ -64,7 +58,6 @@ static int log_out(struct cli *cli)
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct person_view *user = person_new(cli->link->task);
-    struct audit *audit;
     rv = people_find(cli->link, cli->words[0], false, user);
     if (rv != 0) return rv;
     const struct identity_logout request = {.user = slice_str(user->id),
@@ -73,12 +66,7 @@ static int log_out(struct cli *cli)
         return cli_fail(EXIT_FAILED, "%s is a bot; use `parley bot token`", cli->words[0]);
     const char *details;
     int err = identity_logout_details(cli->link->task, request, &details);
-    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0], err_text(err));
-    rv = record_begin(cli, cli->link, "user.logout", user->id, details, &audit);
-    if (rv != 0) return rv;
-
-    err = identity_log_out(cli->link->task, request);
-    record_end(cli->link, audit, err);
+    if (err == 0) err = identity_log_out(cli->link->task, request);
     if (err != 0)
         return cli_fail(EXIT_FAILED, "%s: %s", cli->words[0],
                         err == ERR_NOT_FOUND ? "the user is erased" : err_text(err));

@@ -30,22 +30,17 @@ static int user_reset(struct cli *cli)
 {
     const struct link_options *options = cli->options;
     char page[CLI_PATH_BYTES];
-    struct audit *audit;
     int rv = page_url(cli, options->url, page);
     if (rv == 0) rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
     struct person_view *user = person_new(task);
     rv = people_find(cli->link, cli->words[0], false, user);
-    if (rv == 0)
-        rv = record_begin(cli, cli->link, "user.reset", user->id,
-                          options->factor ? RESET_WITH_FACTOR : "", &audit);
     if (rv != 0) return rv;
 
     struct reset_link link = {
         .kind = RESET_OPERATOR, .user = slice_str(user->id), .factor = options->factor};
     int err = reset_link_create(task, &link);
-    record_end(cli->link, audit, err);
     if (err == 0) return print_link(task, page, &link);
     return cli_fail(
         EXIT_FAILED, "%s: %s", cli->words[0],

@@ -33,8 +33,6 @@ static int run(struct cli *cli)
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct user_change change = {
-        .action = "user.role",
-        .details = role,
         .state = user_state_role(cli->link->task, role),
         .result = "is now a regular member",
         .json_key = "rank",
@@ -49,9 +47,8 @@ static int run(struct cli *cli)
     }
     if (until_ms != 0) {
         struct task *task = cli->link->task;
-        change.details =
-            user_state_guest_until(task, &change.state, until_ms == NEVER ? 0 : until_ms);
-        change.result = task_format(task, "is now a %s", change.details).data;
+        user_state_guest_until(task, &change.state, until_ms == NEVER ? 0 : until_ms);
+        change.result = task_format(task, "is now a %s", change.state.details).data;
     }
     return user_change(cli, &change);
 }

@@ -21,18 +21,13 @@ static int run(struct cli *cli)
     int rv = cli_connect_to_change(cli);
     if (rv != 0) return rv;
     struct task *task = cli->link->task;
-    struct user_change change = {
-        .action = "user.silence",
-        .details = "no longer",
-        .state.sets = {{.key = slice_str(USER_SILENCE), .value = db_time(task, 0)}},
-        .result = "is no longer muted",
-        .json_key = "hours",
-        .json_value = json_of_uint(hours)};
+    struct user_change change = {.state = user_state_muted(task, 0),
+                                 .result = "is no longer muted",
+                                 .json_key = "hours",
+                                 .json_value = json_of_uint(hours)};
     if (hours > 0) {
-        change.state.sets[0].value =
-            db_time(task, env_wall_ms(task->env) + (int64_t)hours * HOUR_MS);
-        change.details = task_format(task, "for %" PRIu64 " hour%s", PLURAL(hours)).data;
-        change.result = task_format(task, "is muted %s", change.details).data;
+        change.state = user_state_muted(task, env_wall_ms(task->env) + (int64_t)hours * HOUR_MS);
+        change.result = task_format(task, "is muted for %" PRIu64 " hour%s", PLURAL(hours)).data;
     }
     return user_change(cli, &change);
 }

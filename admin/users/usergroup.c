@@ -1,5 +1,4 @@
 /* admin/users/usergroup.c -- parley usergroup: manage user groups (chatd/db/user_groups.h). */
-#include "admin/cli/audit.h"
 #include "admin/cli/find_chat.h"
 #include "admin/cli/prompt.h"
 #include "admin/users/people.h"
@@ -198,12 +197,8 @@ static int commit(struct cli *cli, const struct user_group *group, struct db_txn
                   const char *action, const char *chat)
 {
     struct task *task = cli->link->task;
-    struct audit *audit;
     struct slice text = task_copy(task, user_group_text(task, group));
-    int rv = record_begin(cli, cli->link, action, chat, text.data, &audit);
-    if (rv != 0) return rv;
-    int err = db_commit(txn);
-    record_end(cli->link, audit, err);
+    int err = user_group_commit(txn, group, action, slice_str(chat));
     if (err == ERR_REJECTED) return fail(cli, "another change came first; run the command again");
     if (err != 0) return fail(cli, err_text(err));
     user_group_finish(txn);

@@ -5,6 +5,7 @@
  * when the link is created and when it is used (route_join.c). */
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/invite.h"
+#include "chatd/db/audit.h"
 #include "chatd/db/group_dm.h"
 #include "chatd/db/roster.h"
 #include "chatd/rpc/rpc.h"
@@ -160,9 +161,7 @@ static int op_invite_end(struct rpc *rpc)
     struct slice id = arg_text(rpc->args, "id");
     struct db_txn *txn = db_txn(rpc->task, slice_str(INVITES_STREAM));
     db_drop(txn, db_name(rpc->task, INVITE_KEY, id));
-    int err = account_commit(txn);
-    /* If INVITES_STREAM does not exist yet, there is nothing to revoke. */
-    return err == ERR_NOT_FOUND ? 0 : err;
+    return audit_commit(txn, "invite.end", id, slice_str(""));
 }
 
 const struct op_row INVITE_OPS[] = {
@@ -217,7 +216,7 @@ const struct op_row INVITE_OPS[] = {
          "\n           \"channels\":[],\"made\":1790000000000,\"until\":1790000000000}]}"},
 
     {.name = "invite.end",
-     .audit_on = "id",
+     .audit_when = "a change",
      .run = op_invite_end,
      .precheck = check_invite_end,
      .flags = OP_ORG_ADMIN,

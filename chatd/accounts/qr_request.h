@@ -2,6 +2,8 @@
  *
  *     QR_SHOWN --a phone presents the code--> QR_SCANNED --the desktop approves--> QR_APPROVED
  *
+ * The phone can cancel in any state. The request then stays as QR_CANCELED, to tell the desktop.
+ *
  * The desktop is the logged-in browser that shows the code, and the phone is the browser that wants
  * to log in. The request is the attribute USER_QR_LOGIN of the user's stream, so any front-end can
  * serve any step. Its code has the form <user>.<secret>, and follows #qr= in the URL. Everything
@@ -19,7 +21,7 @@ enum {
     QR_CHECK_BYTES = 6,
 };
 
-enum qr_state { QR_SHOWN, QR_SCANNED, QR_APPROVED, QR_STATES };
+enum qr_state { QR_SHOWN, QR_SCANNED, QR_APPROVED, QR_CANCELED, QR_STATES };
 
 struct qr_request {
     enum qr_state state;

@@ -2,6 +2,7 @@
 #include "chatd/accounts/reset_link.h"
 
 #include "chatd/accounts/account.h"
+#include "chatd/db/audit.h"
 #include "chatd/db/rank.h"
 #include "log/base/bytes.h"
 
@@ -62,7 +63,7 @@ static bool make_room(struct db_txn *txn, struct slice rows, uint64_t cut)
     return valid_count >= RESETS_MAX;
 }
 
-int reset_link_create(struct task *task, struct reset_link *link)
+static int store_link(struct task *task, struct reset_link *link)
 {
     static const int64_t VALID_MS[] = {[RESET_MAIL] = HOUR_MS,
                                        [RESET_ADMIN] = DAY_MS,
@@ -93,6 +94,15 @@ int reset_link_create(struct task *task, struct reset_link *link)
     err = account_commit(txn);
     bool is_admin = link->kind == RESET_ADMIN && txn->outcome.failed == rank_check;
     return err == ERR_NOT_FOUND && is_admin ? ERR_PERM : err;
+}
+
+int reset_link_create(struct task *task, struct reset_link *link)
+{
+    struct audit *audit = NULL;
+    struct slice how = slice_str(link->factor ? RESET_WITH_FACTOR : "");
+    int err =
+        link->kind == RESET_MAIL ? 0 : audit_open(task, "user.reset", link->user, how, &audit);
+    return err != 0 ? err : audit_close(audit, store_link(task, link));
 }
 
 int reset_link_redeem(struct task *task, struct slice code, struct reset_link *link,

@@ -72,6 +72,10 @@ static int route_status(struct rpc *rpc)
     struct db_txn *txn;
     int err = read_own(rpc, &request, &txn);
     if (err != 0 || request.state == QR_SHOWN) return refuse(rpc, err);
+    if (request.state == QR_CANCELED) {
+        out_key_bool(rpc->reply, "canceled", true);
+        return 0;
+    }
     out_key_string(rpc->reply, "ua", request.agent);
     out_key_string(rpc->reply, "check", request.check);
     return 0;
@@ -87,6 +91,7 @@ static int try_answer(struct rpc *rpc)
         db_drop(txn, slice_str(USER_QR_LOGIN));
         return db_commit(txn);
     }
+    if (request.state == QR_CANCELED) return ERR_NOT_FOUND;
     if (request.state == QR_SHOWN || !slice_equal(arg_text(rpc->args, "check"), request.check))
         return rpc_bad_field(rpc, "check", "must be the number that /v1/qr/status returned");
     if (request.state == QR_APPROVED) return 0; /* A repeat must not extend the deadline. */
@@ -102,16 +107,19 @@ static int route_answer(struct rpc *rpc)
 
 /* ---- the phone ---- */
 
-/* Bind the request to this phone, unless that has happened before. Returns ERR_NOT_FOUND if another
- * phone was first. */
+/* Cancel the request, or bind it to this phone unless that has happened before. Returns
+ * ERR_NOT_FOUND if another phone was first. */
 static int try_scan(struct rpc *rpc, struct qr_request *request, struct db_txn **txn)
 {
     struct task *task = rpc->task;
     struct slice phone = account_key(task, "", arg_text(rpc->args, "key"));
     int err = qr_request_read(task, arg_text(rpc->args, "code"), request, txn);
     if (err != 0) return err;
-    if (request->state != QR_SHOWN) return slice_equal(phone, request->phone) ? 0 : ERR_NOT_FOUND;
-    request->state = QR_SCANNED;
+    bool cancels = arg_flag(rpc->args, "cancel"), bound = request->state != QR_SHOWN;
+    if (request->state == QR_CANCELED || (bound && !slice_equal(phone, request->phone)))
+        return ERR_NOT_FOUND;
+    if (bound && !cancels) return 0;
+    request->state = cancels ? QR_CANCELED : QR_SCANNED;
     request->phone = phone;
     request->agent = rpc->http->agent;
     if (request->agent.len > AGENT_BYTES_MAX) request->agent.len = AGENT_BYTES_MAX;
@@ -163,6 +171,7 @@ static int describe(struct rpc *rpc)
     struct db_txn *txn;
     struct item_view name;
     int err = qr_request_read(rpc->task, arg_text(rpc->args, "code"), &request, &txn);
+    if (err == 0 && request.state == QR_CANCELED) err = ERR_NOT_FOUND;
     if (err == 0) err = db_get(rpc->task, txn->txn.stream, slice_str(USER_NAME), &name);
     if (err == 0)
         out_key_string(rpc->reply, "name", name.value.len > 0 ? name.value : request.user);
@@ -181,7 +190,7 @@ static int route_login(struct rpc *rpc)
     if (err != 0) return refuse(rpc, err);
     if (request.state == QR_APPROVED)
         out_key_string(rpc->reply, "user", request.user);
-    else
+    else if (request.state == QR_SCANNED)
         out_key_string(rpc->reply, "check", request.check);
     return 0;
 }
@@ -205,6 +214,6 @@ const struct op_row QR_ROUTES[] = {
      .flags = OP_LOGIN,
      .fields = FIELDS(CODE_FIELD,
                       OPTIONAL("key", STRING, "the phone's secret", .max = PHONE_KEY_BYTES_MAX),
-                      OTP_FIELD)},
+                      OPTIONAL("cancel", BOOL, "give up, and tell the desktop"), OTP_FIELD)},
     {0},
 };

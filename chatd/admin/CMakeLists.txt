@@ -6,6 +6,7 @@ target_sources(parley_chat PRIVATE
   op_owned.c
   op_retention.c
   op_settings.c
+  op_silence.c
   op_user_count.c
   op_users.c
   owned.c

@@ -8,6 +8,7 @@
 #include "chatd/accounts/passkey.h"
 #include "chatd/accounts/text.h"
 #include "chatd/db/access_rows.h"
+#include "chatd/db/audit.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/keys.h"
 #include "chatd/db/roster.h"
@@ -73,7 +74,11 @@ static int try_set_login(struct task *task, struct identity_login *request)
 int identity_set_login(struct task *task, struct identity_login *request)
 {
     CHECK(!request->confirmed || request->by.len == 0);
-    return RETRY_CONFLICTS(task, try_set_login(task, request));
+    struct audit *audit;
+    struct slice how = slice_str(request->confirmed ? IDENTITY_CONFIRMED : "");
+    int err = audit_open(task, "user.login", request->user, how, &audit);
+    if (err == 0) err = RETRY_CONFLICTS(task, try_set_login(task, request));
+    return audit_close(audit, err == 0 && !request->changed ? AUDIT_UNCHANGED : err);
 }
 
 /* ---- passkeys ---- */
@@ -246,7 +251,12 @@ int identity_logout_details(struct task *task, struct identity_logout request, c
 
 int identity_log_out(struct task *task, struct identity_logout request)
 {
-    return RETRY_CONFLICTS(task, try_log_out(task, &request));
+    struct audit *audit = NULL;
+    const char *details;
+    int err = identity_logout_details(task, request, &details);
+    if (err == 0) err = audit_open(task, "user.logout", request.user, slice_str(details), &audit);
+    if (err == 0) err = RETRY_CONFLICTS(task, try_log_out(task, &request));
+    return audit_close(audit, err);
 }
 
 /* ---- changing the credentials ---- */

@@ -41,16 +41,12 @@ static int op_user_logout(struct rpc *rpc)
                                             .by = rpc->user,
                                             .password = arg_flag(rpc->args, "remove_password")};
     if (id_is_bot(request.user)) return rpc_bad_field(rpc, "user", "must not be a bot");
-    const char *details;
-    int err = identity_logout_details(rpc->task, request, &details);
-    if (err == 0) err = rpc_audit(rpc, request.user, slice_str(details));
-    if (err != 0) return err;
     return refuse(rpc, identity_log_out(rpc->task, request), "must be an existing user");
 }
 
 const struct op_row IDENTITY_OPS[] = {
     {.name = "user.login",
-     .audit_on = "user",
+     .audit_when = "a change",
      .run = op_user_login,
      .flags = OP_ORG_ADMIN,
      .does = "Sets the name or email address that a user logs in with, and revokes their reset "

@@ -67,9 +67,6 @@ static int set_default(struct rpc *rpc, uint64_t days)
 {
     enum retention_kind kind = (enum retention_kind)arg_choice(rpc->args, "kind");
     if (!arg_given(rpc->args, "days")) return rpc_bad_field(rpc, "days", "is required with kind");
-    int err =
-        rpc_audit_as(rpc, "org.keep", slice_str(""), retention_default_text(rpc->task, kind, days));
-    if (err != 0) return err;
     /* After an error, only some partitions may have the new default. Return ERR_UNKNOWN, so that
      * the client repeats the request. */
     return retention_set_default(rpc->task, kind, days, false) == 0 ? 0 : ERR_UNKNOWN;
@@ -108,8 +105,7 @@ static int op_retention_set(struct rpc *rpc)
     if (err != 0) return err;
     if (chat.len == 0) return set_default(rpc, policy.days);
 
-    err = rpc_audit_as(rpc, "keep", chat, retention_text(rpc->task, policy));
-    if (err == 0) err = require_visible(rpc, chat);
+    err = require_visible(rpc, chat);
     bool is_dm;
     if (err == 0) err = group_dm_resolve(rpc->task, chat, &is_dm);
     if (err != 0) return err;
@@ -165,6 +161,7 @@ const struct op_row RETENTION_OPS[] = {
      .answer = "{\"events\":0,\"partial\":false}"},
 
     {.name = "retention.set",
+     .audit_when = "a change",
      .run = op_retention_set,
      .flags = OP_ORG_ADMIN,
      .does = "Sets a default retention policy, or the policy of one group. Older messages are "

@@ -1,5 +1,7 @@
 /* chatd/admin/op_settings.c -- admin.settings and admin.set: the settings of the organization. */
 #include "chatd/admin/settings.h"
+#include "chatd/db/access_rows.h"
+#include "chatd/live/permit.h"
 #include "chatd/rpc/rpc.h"
 
 static const char *const NAMES[SETTINGS_COUNT] = {
@@ -18,12 +20,26 @@ static int op_admin_settings(struct rpc *rpc)
     return 0;
 }
 
+/* Refuse a second-factor policy that would block the session that asks for it. */
+static int check_own_factor(struct rpc *rpc, const struct org_value *policy)
+{
+    struct slice rows;
+    if (rpc->browser.len == 0) return 0;
+    int err = access_rows_get(rpc->task, rpc->user_stream, &rows, NULL);
+    if (err != 0 || !factor_missing(factor_policy_of(slice_str(policy->name)),
+                                    factor_state_of(rows, rpc->browser, true)))
+        return err;
+    return rpc_fail(
+        rpc, FAULT_DENIED,
+        "this would block you: first set up an authenticator app, or log in with a passkey");
+}
+
 static int op_admin_set(struct rpc *rpc)
 {
     const struct org_setting *setting = &ORG_SETTINGS[arg_choice(rpc->args, "setting")];
     const struct org_value *value = setting_value(setting, arg_text(rpc->args, "value"));
     if (value == NULL) return rpc_fail(rpc, FAULT_FIELD, "value must be %s", setting->expected);
-    int err = rpc_audit_as(rpc, setting->action, slice_str(""), slice_str(value->name));
+    int err = setting == &ORG_SETTINGS[SETTING_SECOND_FACTOR] ? check_own_factor(rpc, value) : 0;
     return err != 0 ? err : setting_write(rpc->task, setting, value);
 }
 
@@ -53,9 +69,11 @@ const struct op_row SETTINGS_OPS[] = {
                "\n           \"addresses\":\"members\"}"},
 
     {.name = "admin.set",
+     .audit_when = "a change",
      .run = op_admin_set,
      .flags = OP_ORG_ADMIN,
-     .does = "Changes one setting of the organization. For its administrators.",
+     .does = "Changes one setting of the organization. For its administrators. A `second_factor` "
+             "that would block the caller's own session gets 403 `DENIED`.",
      .fields = FIELDS(REQUIRED("setting", CHOICE,
                                "the name of a field that `admin.settings` returns", CHOICES(NAMES)),
                       REQUIRED("value", STRING, "one of that field's values", .max = 32)),

@@ -21,11 +21,16 @@ static const char *const ROLES_BY_NAME[] = {RANK_ADMIN, RANK_MEMBER, RANK_GUEST}
 struct user_list {
     struct rpc *rpc;
     struct login_holders by_login; /* The users whose login is the query. They are listed first. */
+    int err;
 };
 
-static void write_user(struct rpc *rpc, const struct person_view *user)
+static void write_user(struct user_list *list, const struct person_view *user)
 {
+    struct rpc *rpc = list->rpc;
     struct buf *out = rpc->reply;
+    bool wanted = !arg_flag(rpc->args, "no_factor");
+    if (!wanted && list->err == 0) list->err = person_lacks_factor(rpc->task, user, &wanted);
+    if (!wanted) return;
     const char *role = user->guest ? RANK_GUEST : user->admin ? RANK_ADMIN : RANK_MEMBER;
     out_object(out);
     out_key_string(out, "u", slice_str(user->id));
@@ -49,7 +54,7 @@ static void write_listed(void *arg, const struct person_view *user)
     struct user_list *list = arg;
     for (unsigned i = 0; i < list->by_login.count; i++)
         if (slice_is(list->by_login.users[i], user->id)) return;
-    write_user(list->rpc, user);
+    write_user(list, user);
 }
 
 static int write_by_login(struct user_list *list, const struct people_query *wanted,
@@ -64,7 +69,7 @@ static int write_by_login(struct user_list *list, const struct people_query *wan
                                 .checks_count = wanted->checks_count};
     int err = db_query(task, &query);
     if (err == 0) err = people_read(task, user, 1);
-    if (err == 0) write_user(list->rpc, user);
+    if (err == 0) write_user(list, user);
     return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
 }
 
@@ -99,6 +104,7 @@ static int op_admin_users(struct rpc *rpc)
     for (unsigned i = 0; err == 0 && wanted.after[0] == '\0' && i < list.by_login.count; i++)
         err = write_by_login(&list, &wanted, list.by_login.users[i]);
     if (err == 0) err = people_list(rpc->task, &wanted, write_listed, &list, next);
+    if (err == 0) err = list.err;
     if (err != 0) return err;
     out_array_end(rpc->reply);
     if (next[0] != '\0') out_key_string(rpc->reply, "next", slice_str(next));
@@ -114,16 +120,15 @@ static int check_person(struct rpc *rpc)
     return bot ? rpc_bad_field(rpc, "user", "must not be a bot") : 0;
 }
 
-/* Audit and apply a change to the request's `user`. The change is refused if that user is an
+/* Apply a change to the request's `user`. The change is refused if that user is an
  * administrator, unless `allow_admin` is set. */
-static int change_user(struct rpc *rpc, const char *how, struct user_state state, bool allow_admin)
+static int change_user(struct rpc *rpc, struct user_state state, bool allow_admin)
 {
     enum { CHECK_NOT_ERASED, CHECK_NOT_ADMIN };
     struct slice user = arg_text(rpc->args, "user");
     struct db_txn *txn = db_txn(rpc->task, db_name(rpc->task, USER_STREAM, user));
     struct stream_head head;
-    int err = rpc_audit(rpc, user, slice_str(how));
-    if (err == 0) err = db_head(rpc->task, txn->txn.stream, &head);
+    int err = db_head(rpc->task, txn->txn.stream, &head);
     if (err != 0) return err;
     if (head.version == 0) return rpc_bad_field(rpc, "user", "must be an existing user");
 
@@ -174,7 +179,7 @@ static int resign(struct rpc *rpc, const char *role)
     struct db_lock lock;
     int err = db_lock(rpc->task, slice_str(LOCK_ADMINS), rpc->user, &lock);
     if (err == 0) err = require_other_admin(rpc);
-    if (err == 0) err = change_user(rpc, role, user_state_role(rpc->task, role), true);
+    if (err == 0) err = change_user(rpc, user_state_role(rpc->task, role), true);
     db_unlock(rpc->task, &lock, err);
     return err;
 }
@@ -189,27 +194,26 @@ static int op_user_role(struct rpc *rpc)
     if (own && strcmp(role, RANK_ADMIN) == 0)
         return rpc_bad_field(rpc, "user", "is an administrator already");
     struct user_state state = user_state_role(rpc->task, role);
-    const char *how = role;
     if (arg_given(rpc->args, "guest_until")) {
         int64_t until_ms = arg_number(rpc->args, "guest_until");
         if (strcmp(role, RANK_GUEST) != 0 || own)
             return rpc_bad_field(rpc, "guest_until", "needs another user and the rank guest");
         if (until_ms != 0 && until_ms <= env_wall_ms(rpc->task->env))
             return rpc_bad_field(rpc, "guest_until", "must be in the future, or 0");
-        how = user_state_guest_until(rpc->task, &state, until_ms);
+        user_state_guest_until(rpc->task, &state, until_ms);
     }
     if (own) return resign(rpc, role);
-    return change_user(rpc, how, state, strcmp(role, RANK_ADMIN) == 0);
+    return change_user(rpc, state, strcmp(role, RANK_ADMIN) == 0);
 }
 
 static int op_user_deactivate(struct rpc *rpc)
 {
-    return change_user(rpc, "", user_state_active(rpc->task, false), false);
+    return change_user(rpc, user_state_active(rpc->task, false), false);
 }
 
 static int op_user_activate(struct rpc *rpc)
 {
-    return change_user(rpc, "", user_state_active(rpc->task, true), false);
+    return change_user(rpc, user_state_active(rpc->task, true), false);
 }
 
 const struct op_row ADMIN_USER_OPS[] = {
@@ -227,6 +231,8 @@ const struct op_row ADMIN_USER_OPS[] = {
                   .max = 256),
          OPTIONAL("filter", CHOICE, "`all` (the default), `admins`, `guests` or `deactivated`",
                   CHOICES(FILTERS)),
+         OPTIONAL("no_factor", BOOL,
+                  "only users with a session that requiring a second factor would block"),
          OPTIONAL("from", STRING, "the `next` that the previous page returned",
                   .max = DIRECTORY_KEY_BYTES),
          OPTIONAL("limit", INT, "users per page; default 50", .min = 1, .max = PAGE_PEOPLE,
@@ -244,6 +250,7 @@ const struct op_row ADMIN_USER_OPS[] = {
          "\"active\":true,\n           \"ldap\":false,\"joined\":1790000000000}],\"more\":false}"},
 
     {.name = "user.role",
+     .audit_when = "a change",
      .run = op_user_role,
      .precheck = check_person,
      .flags = OP_ORG_ADMIN,
@@ -261,6 +268,7 @@ const struct op_row ADMIN_USER_OPS[] = {
      .answer = "{}"},
 
     {.name = "user.deactivate",
+     .audit_when = "a change",
      .run = op_user_deactivate,
      .precheck = check_person,
      .flags = OP_ORG_ADMIN,
@@ -274,6 +282,7 @@ const struct op_row ADMIN_USER_OPS[] = {
      .answer = "{}"},
 
     {.name = "user.activate",
+     .audit_when = "a change",
      .run = op_user_activate,
      .precheck = check_person,
      .flags = OP_ORG_ADMIN,

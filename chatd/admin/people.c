@@ -7,6 +7,7 @@
 #include "chatd/accounts/login.h"
 #include "chatd/db/access_rows.h"
 #include "chatd/db/lease.h"
+#include "chatd/live/permit.h"
 #include "log/base/bytes.h"
 
 enum {
@@ -77,6 +78,21 @@ int people_read(struct task *task, struct person_view *people, unsigned count)
     }
     task_free_since(task, mark);
     return err;
+}
+
+int person_lacks_factor(struct task *task, const struct person_view *person, bool *lacks)
+{
+    const struct task_block *mark = task_mark(task);
+    struct slice rows = {0}, browser;
+    *lacks = false;
+    if (person->off) return 0;
+    int err = access_rows_get(task, KEY(USER_STREAM, slice_str(person->id)), &rows, NULL);
+    struct item_view item;
+    for (struct slice rest = rows; err == 0 && !*lacks && next_item(&rest, &item);)
+        *lacks = key_strip(item.key, USER_BROWSER, &browser) &&
+                 factor_missing(FACTOR_FOR_EVERYONE, factor_state_of(rows, browser, person->admin));
+    task_free_since(task, mark);
+    return err == ERR_NO_STREAM ? 0 : err;
 }
 
 static void person_free(void *person)

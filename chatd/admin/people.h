@@ -37,6 +37,10 @@ void people_free(struct person_view *people, unsigned count); /* Frees the views
 /* Allocate an empty view, which is freed when the task ends. */
 struct person_view *person_new(struct task *task);
 
+/* Set *lacks to whether the user has a session that requiring a second factor would block. */
+MUST_CHECK int person_lacks_factor(struct task *task, const struct person_view *person,
+                                   bool *lacks);
+
 /* people_by_name reads up to PAGE_PEOPLE users whose name matches `name` after normalization.
  * Unless `exact` is set, it matches names that start with `name`. The caller must call people_free
  * on the result, even after an error. */

@@ -1,6 +1,7 @@
 /* chatd/admin/retention.c -- see retention.h. */
 #include "chatd/admin/retention.h"
 
+#include "chatd/db/audit.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/db/cluster.h"
 #include "chatd/db/conflicts.h"
@@ -43,6 +44,21 @@ static struct retention_undo latest_undo(struct task *task, struct slice list)
                 {own ? days_of(undo.ms) : 0, undo.bytes, own && undo.ms == 0}};
     }
     return latest;
+}
+
+/* Whether `policy` is the one that the KEEP_UNDO value `list` would bring back. */
+static bool is_undo(struct task *task, struct slice list, struct retention policy)
+{
+    struct retention_undo undo = latest_undo(task, list);
+    return undo.until_ms != 0 && undo.policy.days == policy.days &&
+           undo.policy.bytes == policy.bytes && undo.policy.forever == policy.forever;
+}
+
+/* Describe a new policy for the audit log. */
+static struct slice change_text(struct task *task, struct retention policy, bool undoes, bool now)
+{
+    const char *flag = now ? " (--now)" : undoes ? " (--undo)" : "";
+    return task_format(task, "%s%s", (const char *)retention_text(task, policy).data, flag);
 }
 
 /* A new value for KEEP_UNDO. */
@@ -207,35 +223,41 @@ const struct intent_kind RETENTION_INTENT = {"retention", .run = finish_default}
 
 static int try_set_default(struct task *task, enum retention_kind kind, uint64_t ms, bool now)
 {
-    const struct intent intent = {&RETENTION_INTENT, .subject = task_format(task, "%u", kind)};
+    struct intent intent = {&RETENTION_INTENT, .subject = task_format(task, "%u", kind)};
     struct db_txn *txn;
     struct slice rules, none = slice_str("");
     int err = rules_begin(task, 0, &txn, &rules);
     if (err != 0) return err;
+    const struct retention policy = {.days = ms / DAY_MS, .forever = ms == 0};
+    bool changes = false, undoes = true;
     for (unsigned i = 0; i < RETENTION_KINDS; i++) {
         if (kind != RETENTION_KINDS && kind != i) continue;
         const struct keep_undo old = {.ms = keep_number(value_in(rules, RULE_KEYS[i]))};
+        changes |= old.ms != ms || (now && value_in(rules, UNDO_KEYS[i]).len > 0);
+        undoes &= is_undo(task, value_in(rules, UNDO_KEYS[i]), policy);
         rule_put(txn, i, ms,
                  now || !retention_has_undo(task, none)
                      ? none
                      : undo_value(task, old, (struct keep_undo){.ms = ms},
                                   value_in(rules, UNDO_KEYS[i]), none));
     }
+    if (!changes) { /* Only complete an interrupted change. */
+        audit_skip(task);
+        intent.stream = txn->txn.stream;
+        return intent_resume(task, intent);
+    }
+    struct audit *audit;
+    struct slice how = task_format(task, "%s keep: %s", retention_kind_name(kind),
+                                   (const char *)change_text(task, policy, undoes, now).data);
     intent_record(txn, intent);
-    err = sync_commit(txn);
+    err = audit_open(task, "org.keep", none, how, &audit);
+    if (err == 0) err = audit_close_attempt(audit, sync_commit(txn));
     return err != 0 ? err : intent_finish(txn, intent);
 }
 
 int retention_set_default(struct task *task, enum retention_kind kind, uint64_t days, bool now)
 {
     return RETRY_CONFLICTS(task, try_set_default(task, kind, days * DAY_MS, now));
-}
-
-struct slice retention_default_text(struct task *task, enum retention_kind kind, uint64_t days)
-{
-    struct slice period =
-        retention_text(task, (struct retention){.days = days, .forever = days == 0});
-    return task_format(task, "%s keep: %s", retention_kind_name(kind), (const char *)period.data);
 }
 
 /* ---- per-stream policies ---- */
@@ -296,8 +318,16 @@ static int try_set(struct task *task, struct slice stream, struct retention poli
         db_drop(txn, slice_str(KEEP_UNDO));
         db_drop(txn, slice_str(KEEP_PAUSE));
     }
-    int err = !now && retention_has_undo(task, stream) ? save_undo(txn, policy) : 0;
-    return err != 0 ? err : db_decide(txn);
+    struct item_view undo;
+    bool unchanged;
+    int err = db_changes_nothing(txn, &unchanged);
+    if (unchanged) return audit_skip(task);
+    if (err == 0) err = db_get(task, stream, slice_str(KEEP_UNDO), &undo);
+    if (err == 0 && !now && retention_has_undo(task, stream)) err = save_undo(txn, policy);
+    if (err != 0) return err;
+    txn->decisive = true;
+    return audit_commit(txn, "keep", stream,
+                        change_text(task, policy, is_undo(task, undo.value, policy), now));
 }
 
 int retention_set(struct task *task, struct slice stream, struct retention policy, bool now)

@@ -62,8 +62,6 @@ MUST_CHECK int retention_default_undo(struct task *task, enum retention_kind kin
  * earlier one can be undone. After an error, only some partitions may have the new rule. */
 MUST_CHECK int retention_set_default(struct task *task, enum retention_kind kind, uint64_t days,
                                      bool now);
-/* Describe a new default for the audit log. The result is a C string in the task's memory. */
-struct slice retention_default_text(struct task *task, enum retention_kind kind, uint64_t days);
 
 /* ---- per-stream policies ---- */
 

@@ -1,6 +1,8 @@
 /* chatd/admin/settings.c -- see settings.h. */
 #include "chatd/admin/settings.h"
 
+#include "chatd/db/audit.h"
+#include "chatd/db/conflicts.h"
 #include "log/base/bytes.h"
 
 const struct org_setting ORG_SETTINGS[SETTINGS_COUNT] = {
@@ -69,10 +71,27 @@ int setting_read(struct task *task, const struct org_setting *setting,
     return 0;
 }
 
+static int try_write(struct task *task, const struct org_setting *setting,
+                     const struct org_value *value)
+{
+    struct slice key = slice_str(setting->key), name = slice_str(value->name);
+    struct item_view stored;
+    int err = db_get(task, slice_str(ORG_STREAM), key, &stored);
+    if (err != 0) return err;
+    struct db_txn *txn = db_txn(task, slice_str(ORG_STREAM));
+    db_set(txn, key, name);
+    txn->decisive = true;
+    /* Storing the default changes nothing now, but keeps an upgrade from choosing another value. */
+    if (stored.version == 0 && value == &setting->values[setting->initial]) {
+        db_if_absent(txn, key);
+        audit_skip(task);
+        return db_commit(txn);
+    }
+    return audit_commit(txn, setting->action, slice_str(""), name);
+}
+
 int setting_write(struct task *task, const struct org_setting *setting,
                   const struct org_value *value)
 {
-    struct db_txn *txn = db_txn(task, slice_str(ORG_STREAM));
-    db_set(txn, slice_str(setting->key), slice_str(value->name));
-    return db_decide(txn);
+    return RETRY_CONFLICTS(task, try_write(task, setting, value));
 }

@@ -5,6 +5,7 @@
 #include "chatd/admin/identity.h"
 #include "chatd/bots/bot.h"
 #include "chatd/db/access_rows.h"
+#include "chatd/db/audit.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/lease.h"
@@ -23,7 +24,9 @@ struct user_state user_state_role(struct task *task, const char *role)
 {
     struct user_state state = {
         .sets = {{.key = slice_str(USER_RANK), .flags = TXN_SET_DROP},
-                 set_now_or_drop(task, USER_GUEST, strcmp(role, RANK_GUEST) == 0)}};
+                 set_now_or_drop(task, USER_GUEST, strcmp(role, RANK_GUEST) == 0)},
+        .action = "user.role",
+        .details = role};
     state.sets_guest_until = strcmp(role, RANK_GUEST) != 0;
     if (strcmp(role, RANK_ADMIN) == 0)
         state.sets[0] =
@@ -31,21 +34,61 @@ struct user_state user_state_role(struct task *task, const char *role)
     return state;
 }
 
-const char *user_state_guest_until(struct task *task, struct user_state *state, int64_t until_ms)
+void user_state_guest_until(struct task *task, struct user_state *state, int64_t until_ms)
 {
     char date[CERT_DATE_BYTES];
     state->sets_guest_until = true;
     state->guest_until_ms = until_ms;
-    if (until_ms == 0) return "guest with no end date";
     cert_date(until_ms, date);
-    return task_format(task, "guest until %s", date).data;
+    state->details =
+        until_ms == 0 ? "guest with no end date" : task_format(task, "guest until %s", date).data;
 }
 
 struct user_state user_state_active(struct task *task, bool active)
 {
-    struct user_state state = {
-        .sets = {set_now_or_drop(task, USER_OFF, !active)}, .fences = true, .deactivates = !active};
+    struct user_state state = {.sets = {set_now_or_drop(task, USER_OFF, !active)},
+                               .fences = true,
+                               .deactivates = !active,
+                               .action = active ? "user.activate" : "user.deactivate",
+                               .details = ""};
     return state;
+}
+
+struct user_state user_state_muted(struct task *task, int64_t until_ms)
+{
+    char date[CERT_DATE_BYTES];
+    cert_date(until_ms, date);
+    return (struct user_state){
+        .sets = {{.key = slice_str(USER_SILENCE), .value = db_time(task, until_ms)}},
+        .action = "user.silence",
+        .details = until_ms == 0 ? "no longer" : task_format(task, "until %s", date).data};
+}
+
+/* Set *current to whether the user already has `state`, and the checks of `txn` hold. */
+static int is_current(const struct db_txn *txn, const struct user_state *state, bool *current)
+{
+    struct task *task = txn->task;
+    struct db_txn *probe = db_txn(task, txn->txn.stream);
+    int64_t now_ms = env_wall_ms(task->env);
+    for (unsigned i = 0; i < txn->txn.checks_count; i++)
+        db_check(probe, txn->txn.checks[i]);
+    for (unsigned i = 0; i < txn->txn.sets_count; i++)
+        db_put(probe, txn->txn.sets[i]);
+    for (size_t i = 0; i < ARRAY_COUNT(state->sets) && state->sets[i].key.len > 0; i++) {
+        struct txn_set set = state->sets[i];
+        struct item_view item;
+        int err = db_get(task, txn->txn.stream, set.key, &item);
+        if (err != 0) return err;
+        struct reader stored = reader_of(item.value), wanted = reader_of(set.value);
+        /* It does not matter since when a user is a guest or deactivated, or when a mute ended. */
+        bool same =
+            slice_is(set.key, USER_SILENCE)
+                ? (int64_t)read_u64(&stored) <= now_ms && (int64_t)read_u64(&wanted) <= now_ms
+                : !slice_is(set.key, USER_RANK) && item.value.len == set.value.len;
+        if (same) set = (struct txn_set){set.key, item.value, item.version == 0 ? TXN_SET_DROP : 0};
+        db_put(probe, set);
+    }
+    return db_changes_nothing(probe, current);
 }
 
 static int finish_activation(struct task *task, const struct intent *intent)
@@ -106,17 +149,32 @@ static int try_commit(struct db_txn *given, const struct user_state *state)
 
 int user_state_commit(struct db_txn *txn, const struct user_state *state)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(state->sets); i++)
-        if (state->sets[i].key.len > 0) db_put(txn, state->sets[i]);
+    struct slice user = slice_from(txn->txn.stream, strlen(USER_STREAM));
+    struct intent intent = {state->fences ? &ACTIVATION_INTENT : &DIRECTORY_INTENT,
+                            .stream = txn->txn.stream};
+    struct audit *audit;
+    bool current;
     if (state->guest_until_ms != 0) {
         if (client_level(txn->task->client) < LEVEL_INVITE_TERMS) return ERR_LEVEL;
         lease_put(txn, LEASE_GUEST, state->guest_until_ms);
     } else if (state->sets_guest_until) {
         lease_drop(txn, LEASE_GUEST);
     }
+    int err = is_current(txn, state, &current);
+    if (err != 0) return err;
+    if (current) { /* Only complete an interrupted change. */
+        audit_skip(txn->task);
+        err = intent_load(txn->task, &intent);
+        return err != 0 || intent.version == 0 ? err : intent_resume(txn->task, intent);
+    }
+    for (size_t i = 0; i < ARRAY_COUNT(state->sets); i++)
+        if (state->sets[i].key.len > 0) db_put(txn, state->sets[i]);
     /* Bump the profile version, so that the user's devices reload the profile. */
-    db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
+    bool in_profile = !slice_is(state->sets[0].key, USER_SILENCE);
+    if (in_profile) db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
     txn->decisive = true;
-    int err = RETRY_CONFLICTS(txn->task, try_commit(txn, state));
-    return err != 0 ? err : txn->outcome.status;
+    err = audit_open(txn->task, state->action, user, slice_str(state->details), &audit);
+    if (err == 0)
+        err = in_profile ? RETRY_CONFLICTS(txn->task, try_commit(txn, state)) : db_commit(txn);
+    return audit_close(audit, err != 0 ? err : txn->outcome.status);
 }

@@ -6,6 +6,7 @@ target_sources(parley_chat PRIVATE
   click.c
   command.c
   incoming.c
+  integration.c
   membership.c
   op_action.c
   op_bot.c
@@ -13,6 +14,7 @@ target_sources(parley_chat PRIVATE
   op_hook.c
   payload.c
   relay.c
+  relay_target.c
   response_url.c
   signature.c
   slack_api.c

@@ -9,7 +9,9 @@
 
 #include "chatd/bots/action_server.h"
 #include "chatd/bots/command.h"
+#include "chatd/bots/integration.h"
 #include "chatd/bots/membership.h"
+#include "chatd/db/audit.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/rank.h"
 #include "chatd/db/user_codec.h"
@@ -203,7 +205,7 @@ static int commit_removal(struct db_txn *txn, struct slice by)
     return err != 0 ? err : intent_finish(txn, removal);
 }
 
-int bot_remove(struct task *task, struct slice id, struct slice by)
+static int remove_everywhere(struct task *task, struct slice id, struct slice by)
 {
     int err = commit_removal(active_bot_txn(task, id), by);
     if (err != ERR_NOT_FOUND) return err;
@@ -211,6 +213,28 @@ int bot_remove(struct task *task, struct slice id, struct slice by)
     err = bot_leave_groups(task, id, by);
     if (err == 0) err = drop_integrations(task, id);
     return err != 0 ? err : roster_fence_account(task, id);
+}
+
+static int audit_removal(struct task *task, struct slice id, struct audit **audit)
+{
+    struct bot_integration found;
+    struct item_view member = {0};
+    bool removed;
+    int err = rank_is_deactivated(task, id, &removed);
+    if (err == 0 && removed) return audit_skip(task);
+    if (err == 0) err = bot_integration_find(task, id, slice_str(""), &found);
+    if (err == 0 && found.removed != NULL)
+        err = db_get(task, found.chat, KEY(CHAT_MEMBER, id), &member);
+    if (err != 0) return err;
+    return member.version != 0 ? audit_open(task, found.removed, found.chat, found.name, audit)
+                               : audit_open(task, "bot.remove", id, slice_str(""), audit);
+}
+
+int bot_remove(struct task *task, struct slice id, struct slice by)
+{
+    struct audit *audit = NULL;
+    int err = audit_removal(task, id, &audit);
+    return err != 0 ? err : audit_close(audit, remove_everywhere(task, id, by));
 }
 
 /* An interrupted setup is undone instead of finished, because nobody has received its secrets. */
@@ -235,7 +259,8 @@ int bot_settle(struct task *task, const struct bot *bot, int err)
         err = db_commit(txn);
         if (err == ERR_REJECTED) err = ERR_BUSY;
     }
-    if (err != 0 && bot_remove(task, bot->id, setup.value) == 0 && intent_load(task, &setup) == 0)
+    if (err != 0 && remove_everywhere(task, bot->id, setup.value) == 0 &&
+        intent_load(task, &setup) == 0)
         (void)intent_complete(task, &setup);
     return err;
 }

@@ -46,9 +46,7 @@ static int op_bot_remove(struct rpc *rpc)
 {
     struct slice id = arg_text(rpc->args, "user");
     int err = bot_remove(rpc->task, id, rpc->user);
-    if (err != ERR_NO_STREAM) return err;
-    rpc_audit_end(rpc, err);
-    return rpc_fail(rpc, FAULT_FIELD, "user must be a bot");
+    return err == ERR_NO_STREAM ? rpc_fail(rpc, FAULT_FIELD, "user must be a bot") : err;
 }
 
 /* Only a group's owner and admins may adopt its webhooks. Only administrators of the organization
@@ -121,7 +119,7 @@ const struct op_row BOT_OPS[] = {
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
 
     {.name = "bot.remove",
-     .audit_on = "user",
+     .audit_when = "a change",
      .run = op_bot_remove,
      .precheck = check_bot_id,
      .flags = OP_ORG_ADMIN,

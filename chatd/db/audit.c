@@ -16,6 +16,9 @@ struct audit {
     struct buf payload;
     seq_t seq; /* The seq of the begin record, or 0. */
     unsigned attempts_count;
+    struct task *task; /* Set by audit_open. */
+    bool covers;       /* It counts in the actor's `open_count`. */
+    bool withdrawn;    /* The begin record is erased without an end record. */
     void (*begun)(void *arg, int err);
     void (*ended)(void *arg);
     void *arg;
@@ -134,7 +137,7 @@ static void end_write(struct audit *audit)
                       .erases = &audit->seq,
                       .erases_count = 1,
                       .records = &record,
-                      .records_count = 1};
+                      .records_count = audit->withdrawn ? 0 : 1};
     audit->txn = (struct client_txn){.txn = &txn, .done = end_written};
     client_txn(audit->client, &audit->txn);
 }
@@ -156,8 +159,79 @@ void audit_end(struct audit *audit, int err, void (*ended)(void *arg), void *arg
                       : err > 0             ? "failed"
                       : err == ERR_REJECTED ? "refused"
                                             : err_text(err);
+    audit->withdrawn = err == AUDIT_UNCHANGED;
     audit->payload.len--;
     out_key_string(&audit->payload, "end", slice_str(end));
     out_object_end(&audit->payload);
     end_write(audit);
+}
+
+/* ---- recording the changes that a task makes ---- */
+
+int audit_open_part(struct task *task, const char *what, struct slice on, struct slice how,
+                    struct audit **out)
+{
+    struct audit_actor *actor = task->actor;
+    *out = NULL;
+    if (actor == NULL || actor->open_count > 0) return 0;
+    if (task->scheduler->stopped) return ERR_CANCELED;
+    struct audit *audit = audit_make(&(struct audit_event){actor->is_operator, actor->by,
+                                                           actor->from, slice_str(what), on, how});
+    audit->task = task;
+    actor->accounted = true;
+    audit_begin(audit, task->client, task_wake, task);
+    int err = task_wait(task);
+    if (err != 0 && actor->on_error != NULL) actor->on_error(err);
+    if (err != 0) audit_free(audit);
+    if (err == 0) *out = audit;
+    return err;
+}
+
+int audit_open(struct task *task, const char *what, struct slice on, struct slice how,
+               struct audit **out)
+{
+    int err = audit_open_part(task, what, on, how, out);
+    if (*out == NULL) return err;
+    (*out)->covers = true;
+    task->actor->open_count++;
+    return 0;
+}
+
+static void wake(void *task)
+{
+    task_wake(task, 0);
+}
+
+int audit_close(struct audit *audit, int err)
+{
+    if (audit != NULL) {
+        struct task *task = audit->task;
+        bool waits = task->actor->is_operator; /* A command may exit next. */
+        task->actor->open_count -= audit->covers;
+        audit_end(audit, err, waits ? wake : NULL, task);
+        if (waits) (void)task_wait(task);
+    }
+    return err == AUDIT_UNCHANGED ? 0 : err;
+}
+
+int audit_close_attempt(struct audit *audit, int err)
+{
+    audit_close(audit, err == ERR_REJECTED ? AUDIT_UNCHANGED : err);
+    return err;
+}
+
+int audit_skip(struct task *task)
+{
+    if (task->actor != NULL) task->actor->accounted = true;
+    return 0;
+}
+
+int audit_commit(struct db_txn *txn, const char *what, struct slice on, struct slice how)
+{
+    struct audit *audit;
+    bool unchanged;
+    int err = db_changes_nothing(txn, &unchanged);
+    if (unchanged) return audit_skip(txn->task);
+    if (err == 0) err = audit_open(txn->task, what, on, how, &audit);
+    return err != 0 ? err : audit_close_attempt(audit, db_commit(txn));
 }

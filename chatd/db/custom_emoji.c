@@ -1,6 +1,7 @@
 /* chatd/db/custom_emoji.c -- see custom_emoji.h. */
 #include "chatd/db/custom_emoji.h"
 
+#include "chatd/db/audit.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/proto/normalize.h"
 #include "chatd/proto/secret.h"
@@ -167,8 +168,10 @@ int custom_emoji_remove(struct task *task, struct slice name)
     db_drop(txn, key);
     set_parts(txn, parts_prefix(task, name), slice_str(""));
     intent_record(txn, (struct intent){.kind = &EMOJI_INTENT});
-    int err = db_commit(txn);
-    return err == ERR_REJECTED || err == ERR_NO_STREAM ? 0 : err;
+    struct audit *audit;
+    int err = audit_open(task, "emoji.remove", slice_str(""), name, &audit);
+    if (err == 0) err = db_commit(txn);
+    return audit_close(audit, err == ERR_REJECTED || err == ERR_NO_STREAM ? AUDIT_UNCHANGED : err);
 }
 
 /* Store the hash of the emoji list in the organization's profile. Read the profile's version first,

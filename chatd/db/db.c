@@ -5,6 +5,7 @@
 
 #include "log/base/level.h"
 #include "log/base/pack.h"
+#include "raft/wire/wire.h"
 
 struct slice db_name(struct task *task, const char *prefix, struct slice name)
 {
@@ -311,6 +312,34 @@ int db_decide(struct db_txn *txn)
 {
     txn->decisive = true;
     return db_commit(txn);
+}
+
+int db_changes_nothing(const struct db_txn *txn, bool *nothing)
+{
+    const struct txn *all = &txn->txn;
+    struct txn_check checks[WIRE_CHECKS_MAX];
+    unsigned count = 0;
+    *nothing = false;
+    if (all->records_count + all->erases_count + all->advances_count > 0 ||
+        all->checks_count + all->sets_count > WIRE_CHECKS_MAX)
+        return 0;
+    for (; count < all->sets_count; count++) {
+        const struct txn_set *set = &all->sets[count];
+        struct item_view item;
+        int err = db_get(txn->task, all->stream, set->key, &item);
+        if (err != 0) return err;
+        bool same = item.version == 0 ? set->flags == TXN_SET_DROP
+                                      : set->flags == 0 && slice_equal(item.value, set->value);
+        if (!same) return 0;
+        checks[count] = (struct txn_check){TXN_IF_VERSION, set->key, .number = item.version};
+    }
+    /* The reads were at different times, so confirm them all at once. */
+    for (unsigned i = 0; i < all->checks_count; i++)
+        checks[count++] = all->checks[i];
+    struct store_query query = {STORE_HEAD, all->stream, .checks = checks, .checks_count = count};
+    int err = db_query(txn->task, &query);
+    *nothing = err == 0 || err == ERR_NO_STREAM;
+    return *nothing || err == ERR_REJECTED ? 0 : err;
 }
 
 static void commit_forget(struct client_txn *request, int err, const struct outcome *outcome,

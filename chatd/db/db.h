@@ -102,6 +102,9 @@ void db_append(struct db_txn *txn, struct txn_record record);
 MUST_CHECK int db_commit(struct db_txn *txn);
 /* Set `decisive`, and commit. */
 MUST_CHECK int db_decide(struct db_txn *txn);
+/* Set *nothing to whether the transaction's checks hold, and it only sets what is already stored.
+ */
+MUST_CHECK int db_changes_nothing(const struct db_txn *txn, bool *nothing);
 /* Commit without waiting for the result. */
 void db_commit_later(struct db_txn *txn);
 /* Commit several transactions of one task in parallel, and return the first error. Unless `errs` is

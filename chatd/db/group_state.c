@@ -1,6 +1,7 @@
 /* chatd/db/group_state.c -- see group_state.h. */
 #include "chatd/db/group_state.h"
 
+#include "chatd/db/audit.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/life_cycle/hidden.h"
 #include "chatd/db/life_cycle/life_cycle.h"
@@ -234,6 +235,13 @@ static int write_purge(struct db_txn *txn, const struct group_state *state)
     return err != 0 ? err : tombstone_trim(txn, state->last);
 }
 
+int group_commit_action(struct db_txn *txn, const char *what, const struct group_state *state)
+{
+    txn->decisive = true;
+    /* Administrators read the audit log, and must not see private titles. */
+    return audit_commit(txn, what, state->chat, state->rules.open ? state->title : slice_str(""));
+}
+
 int group_apply_action(struct task *task, struct group_state *state, enum group_action action,
                        struct slice by, enum role role)
 {
@@ -243,6 +251,7 @@ int group_apply_action(struct task *task, struct group_state *state, enum group_
                                              [GROUP_PURGE] = EVENT_GROUP_DELETED};
     bool deletion = EVENTS[action] == EVENT_GROUP_DELETED, archived = action != GROUP_UNARCHIVE;
     if (action == GROUP_DELETE && client_level(task->client) < LEVEL_UNDELETE) action = GROUP_PURGE;
+    audit_skip(task); /* Only a change gets an entry. */
     if (state->deleted && (action != GROUP_PURGE || state->hidden_until_ms == 0))
         return deletion ? group_finish_deletion(task, state->chat, by) : ERR_NO_STREAM;
     if (deletion && state->held) return ERR_PERM;
@@ -260,7 +269,8 @@ int group_apply_action(struct task *task, struct group_state *state, enum group_
                   ? hidden_write(txn, state, group_kind(state->rules, state->archived), &body)
                   : 0;
     group_append_event(txn, EVENTS[action], by, body);
-    if (err == 0) err = db_decide(txn);
+    const char *what = deletion ? "chat.delete" : archived ? "chat.archive" : "chat.unarchive";
+    if (err == 0) err = group_commit_action(txn, what, state);
     if (err != 0) return err;
     state->last = txn->outcome.last;
     /* The deletion has committed, so report a cleanup failure as ERR_UNKNOWN. Another error would

@@ -64,6 +64,9 @@ enum group_action { GROUP_ARCHIVE, GROUP_UNARCHIVE, GROUP_DELETE, GROUP_PURGE };
  * group. */
 MUST_CHECK int group_apply_action(struct task *task, struct group_state *state,
                                   enum group_action action, struct slice by, enum role role);
+/* Commit the transaction of such an action or of an undeletion, and audit it as `what`. */
+MUST_CHECK int group_commit_action(struct db_txn *txn, const char *what,
+                                   const struct group_state *state);
 /* Complete a deletion. This may be repeated, and may run concurrently. */
 MUST_CHECK int group_finish_deletion(struct task *task, struct slice chat, struct slice by);
 

@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 
+#include "chatd/db/audit.h"
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/photo.h"
@@ -95,7 +96,7 @@ int org_change_check(struct task *task, const struct org_change *change, struct 
     return 0;
 }
 
-struct slice org_change_text(struct task *task, const struct org_change *change)
+static struct slice change_text(struct task *task, const struct org_change *change)
 {
     struct buf *text = task_buf(task);
     if (change->has_name) {
@@ -132,11 +133,21 @@ int org_change_apply(struct task *task, const struct org_change *change)
     if (change->has_domains) db_set_or_drop(txn, slice_str(ORG_DOMAINS), change->domains);
     if (change->has_meeting_link)
         db_set_or_drop(txn, slice_str(ORG_MEETING_LINK), change->meeting_link);
-    int err = txn->txn.sets_count > 0 ? db_decide(txn) : 0;
+    struct item_view logo = {0};
+    struct audit *audit;
+    bool unchanged;
+    int err = db_changes_nothing(txn, &unchanged);
+    if (err == 0 && change->has_logo)
+        err = db_get(task, txn->txn.stream, slice_str(ORG_LOGO), &logo);
+    if (err != 0) return err;
+    if (unchanged && change->logo.len == 0 && logo.version == 0) return audit_skip(task);
+    err = audit_open(task, "org.set", slice_str(""), change_text(task, change), &audit);
+    if (err == 0 && !unchanged) err = db_decide(txn);
     /* ERR_NO_STREAM means that the change only removed fields, and none were set. */
     if (err == ERR_NO_STREAM) err = 0;
-    if (err != 0 || !change->has_logo) return err;
-    return photo_store(task, slice_str(ORG_STREAM), change->logo, &path, &version);
+    if (err == 0 && change->has_logo)
+        err = photo_store(task, slice_str(ORG_STREAM), change->logo, &path, &version);
+    return audit_close(audit, err);
 }
 
 #define ROOM "{room}"

@@ -58,8 +58,7 @@ MUST_CHECK bool org_change_add_channel(struct org_change *change, struct slice c
  * and sets *invalid to its id. */
 MUST_CHECK int org_change_check(struct task *task, const struct org_change *change,
                                 struct slice *invalid);
-/* Describe the change for the audit log, for example "name Acme, 2 default channels". */
-struct slice org_change_text(struct task *task, const struct org_change *change);
+/* Audit and apply the change. */
 MUST_CHECK int org_change_apply(struct task *task, const struct org_change *change);
 
 #endif /* CHATD_DB_ORG_PROFILE_H_ */

@@ -1,6 +1,7 @@
 /* chatd/db/user_groups.c -- see user_groups.h. */
 #include "chatd/db/user_groups.h"
 
+#include "chatd/db/audit.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/outbox/intent.h"
 #include "chatd/proto/normalize.h"
@@ -206,6 +207,23 @@ static struct db_txn *begin_change(struct task *task, const struct user_group *g
     record_channels(txn, before, before_count, false, now, now_count);
     record_channels(txn, now, now_count, true, before, before_count);
     return txn;
+}
+
+int user_group_commit(struct db_txn *txn, const struct user_group *group, const char *action,
+                      struct slice chat)
+{
+    struct task *task = txn->task;
+    struct db_txn *probe = db_txn(task, txn->txn.stream);
+    bool unchanged;
+    db_if_version(probe, group->key, group->version);
+    for (unsigned i = 0; i < txn->txn.sets_count; i++)
+        if (!slice_starts(txn->txn.sets[i].key, INTENT_KEY)) db_put(probe, txn->txn.sets[i]);
+    int err = db_changes_nothing(probe, &unchanged);
+    if (err != 0) return err;
+    txn->decisive = true;
+    if (!unchanged) return audit_commit(txn, action, chat, user_group_text(task, group));
+    audit_skip(task);
+    return db_commit(txn); /* Its intents bring the channels up to date. */
 }
 
 struct db_txn *user_group_txn(struct task *task, const struct user_group *group)

@@ -1,3 +1,4 @@
 target_sources(parley_chat PRIVATE
   erase.c
-  erase_chat.c)
+  erase_chat.c
+  op_erase.c)

@@ -19,15 +19,12 @@
 
 enum { DROPS_MAX = 500, ERASES_MAX = 100 }; /* Limits per transaction. */
 
-static int deactivate(struct task *task, struct slice own)
+void erase_schedule(struct db_txn *txn)
 {
-    uint8_t now[8];
-    struct db_txn *txn = db_txn(task, own);
-    put_u64(now, (uint64_t)env_wall_ms(task->env));
-    db_set(txn, slice_str(USER_OFF), (struct slice){now, sizeof(now)});
-    db_set(txn, slice_str(USER_ERASED), (struct slice){now, sizeof(now)});
+    struct slice now = db_time(txn->task, env_wall_ms(txn->task->env));
+    db_set(txn, slice_str(USER_OFF), now);
+    db_set(txn, slice_str(USER_ERASED), now);
     intent_record(txn, (struct intent){.kind = &ERASURE_INTENT});
-    return sync_commit(txn);
 }
 
 /* Whether a message report must be erased. It must if the user filed it, or if it contains one of
@@ -391,7 +388,8 @@ static int finish_erasure(struct task *task, const struct intent *intent)
     const struct audit_event event = {.by_operator = true,
                                       .by = slice_str("outbox"),
                                       .what = slice_str("user.erase"),
-                                      .on = erasure.user};
+                                      .on = erasure.user,
+                                      .how = slice_str("finished")};
     struct audit *audit;
     (void)!account_audit(task, 0, event, &audit);
     audit_end(audit, erasure.lost_count > 0 ? ERR_COLD_LOST : 0, NULL, NULL);
@@ -405,7 +403,9 @@ int erase_all(struct erasure *erasure)
     struct task *task = erasure->task;
     const struct task_block *mark = task_mark(task);
     struct slice own = db_name(task, USER_STREAM, erasure->user);
-    int err = deactivate(task, own);
+    struct db_txn *txn = db_txn(task, own);
+    erase_schedule(txn);
+    int err = sync_commit(txn);
     if (err == 0) err = run_steps(erasure, (struct intent){&ERASURE_INTENT, .stream = own});
     task_free_since(task, mark);
     return err;

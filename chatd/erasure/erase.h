@@ -1,4 +1,4 @@
-/* chatd/erasure/erase.h -- erasing a user's data, for `parley user erase` and after a restore.
+/* chatd/erasure/erase.h -- erasing a user's data, for user.erase, `parley user erase` and restores.
  *
  * The account is deactivated first. The rest follows the table of chatd/db/life_cycle/life_cycle.h:
  * the streams marked `erased_first`, then every chat and key queue, then all others in order.
@@ -30,6 +30,9 @@ struct erasure {
     const struct intent *intent;
     uint64_t renew_ms;
 };
+
+/* Make `txn`, a transaction on the user's stream, decide the erasure. The outbox carries it out. */
+void erase_schedule(struct db_txn *txn);
 
 /* Erase all of a user's data. The caller sets erasure->task and erasure->user. Returns ERR_CANCELED
  * if a chat is put under a legal hold while it is being erased. */

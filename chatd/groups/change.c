@@ -1,7 +1,9 @@
 /* chatd/groups/change.c -- see change.h. */
 #include "chatd/groups/change.h"
 
+#include "chatd/bots/integration.h"
 #include "chatd/chat/old_dm.h"
+#include "chatd/db/audit.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/group_dm.h"
@@ -253,6 +255,36 @@ int change_resolve_dm(struct rpc *rpc, struct slice chat)
     return err;
 }
 
+/* Audit the webhooks and slash commands that start or stop working, because their bots join or
+ * leave. Returns CHANGE_RECHECK if this had to wait. */
+static int audit_integrations(struct rpc *rpc, struct change *change)
+{
+    const struct session *session = rpc_session(rpc);
+    bool joins = change->kind->effect == TARGETS_JOIN;
+    int result = CHANGE_COMMIT;
+    /* An internal request adds the bot of a new integration, which has its own entry. */
+    if (joins && session != NULL && session->errand) return result;
+    for (size_t i = 0; i < change->targets_count && change->kind->effect != TARGETS_STAY; i++) {
+        struct change_target *target = &change->targets[i];
+        struct bot_integration found;
+        struct fault fault = {0};
+        if (!id_is_bot(target->user) || !target->affected || target->listing.member == joins ||
+            target->audit_checked)
+            continue;
+        target->audit_checked = true;
+        result = CHANGE_RECHECK;
+        int err = bot_integration_find(rpc->task, target->user, change->chat, &found);
+        if (err != 0) return err;
+        if (found.added == NULL) continue;
+        /* Removing and adding a bot in turn could otherwise fill the audit log. */
+        if (joins && !quota_webhook(rpc->worker, rpc->user, &fault)) return rpc_refuse(rpc, fault);
+        err = audit_open_part(rpc->task, joins ? found.added : found.removed, found.chat,
+                              found.name, &target->audit);
+        if (err != 0) return err;
+    }
+    return result;
+}
+
 /* Load the chat at `version` or later, and check the change. If `version` is 0, fetch the current
  * version from the log store first, because this worker's cache may lack changes that another
  * front-end has already acknowledged. */
@@ -270,7 +302,9 @@ static int load_and_check(struct rpc *rpc, struct change *change, uint64_t versi
         room_role(*room, rpc->user) != ROLE_NONE)
         err = rpc_fail(rpc, FAULT_DENIED, WHY_ARCHIVED);
     if (err == 0 && !change->kind->own_permission) err = change_check_permission(rpc, *room);
-    return err != 0 ? err : change->kind->check(rpc, change, *room);
+    if (err != 0) return err;
+    err = change->kind->check(rpc, change, *room);
+    return err == CHANGE_COMMIT ? audit_integrations(rpc, change) : err;
 }
 
 /* If the chat is encrypted, rewrite its roster (chatd/db/roster.h). That needs no condition,
@@ -334,6 +368,9 @@ int change_run(struct rpc *rpc, const struct change_kind *kind, struct slice use
     int err = change_begin(rpc, &change, users, count);
     if (err == 0) err = rpc_enter_chat(rpc, change.chat);
     if (err == 0) err = apply(rpc, &change);
+    for (size_t i = 0; i < change.targets_count; i++)
+        audit_close(change.targets[i].audit,
+                    err == 0 && !change.targets[i].affected ? AUDIT_UNCHANGED : err);
     return change_end(rpc, &change, err);
 }
 

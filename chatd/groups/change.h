@@ -42,6 +42,8 @@ struct change_target {
     bool affected; /* Set by the `check` callback if the transaction should change this user. */
     bool listed;   /* The user is or was a member, so the chat is in their chat list. */
     struct listing listing; /* Whether the user is a member, and as of which event. */
+    bool audit_checked;     /* This field and the next are private to change_run. */
+    struct audit *audit;
 };
 
 struct change {

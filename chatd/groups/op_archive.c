@@ -42,24 +42,18 @@ static int authorize(struct rpc *rpc, struct group_state *state, enum role *role
 
 static int run_action(struct rpc *rpc, enum group_action action)
 {
-    bool audited = false;
+    bool charged = false;
     struct conflicts conflicts = conflicts_begin(rpc->task);
     for (int paused = 0; paused == 0; paused = conflicts_pause(&conflicts)) {
         struct group_state state = {0};
         enum role role;
         int err = authorize(rpc, &state, &role);
-        /* Do not audit a no-op by the group's owner or admins. They could otherwise flood the audit
-         * log with no-ops, and push out all other entries. */
-        bool changes =
-            action == GROUP_DELETE ? !state.held : state.archived != (action == GROUP_ARCHIVE);
-        if (!changes) rpc_audit_waive(rpc);
-        if (err == 0 && !audited && (changes || role < rpc->op->allow.group)) {
+        /* Archiving and unarchiving in turn could otherwise fill the audit log. */
+        if (err == 0 && !charged && action != GROUP_DELETE &&
+            state.archived != (action == GROUP_ARCHIVE)) {
             struct fault fault = {0};
-            if (action != GROUP_DELETE && !quota_archive(rpc->worker, rpc->user, &fault))
-                return rpc_refuse(rpc, fault);
-            audited = true;
-            /* Log the title only for an open group: administrators must not see private titles. */
-            err = rpc_audit(rpc, state.chat, state.rules.open ? state.title : slice_str(""));
+            if (!quota_archive(rpc->worker, rpc->user, &fault)) return rpc_refuse(rpc, fault);
+            charged = true;
         }
         if (err != 0) return err;
         err = group_apply_action(rpc->task, &state, action, rpc->user, role);

@@ -168,6 +168,7 @@ static int op_chat_bans(struct rpc *rpc)
 
 const struct op_row BAN_OPS[] = {
     {.name = "chat.ban",
+     .audit_when = "the bot of a webhook or slash command",
      .run = op_chat_ban,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can ban users"),
      .does = "Removes users from a group and keeps them out: they cannot join or be added until "

@@ -74,6 +74,7 @@ static int op_chat_leave(struct rpc *rpc)
 const struct op_row JOIN_OPS[] = {
     {.name = "chat.leave",
      .guards = GUARD_ALLOW_MUTED,
+     .audit_when = "the bot of a webhook or slash command",
      .run = op_chat_leave,
      .allow = ALLOW_GROUP_MEMBERS,
      .does = "Leaves a group. The group's owner must transfer ownership before leaving.",
@@ -84,6 +85,7 @@ const struct op_row JOIN_OPS[] = {
 
     {.name = "chat.join",
      .guards = GUARD_ALLOW_MUTED,
+     .audit_when = "the bot of a webhook or slash command",
      .run = op_chat_join,
      .allow = ALLOW_GROUP_MEMBERS,
      .does = "Joins an open group.",

@@ -250,6 +250,7 @@ static int op_chat_role(struct rpc *rpc)
 
 const struct op_row MEMBERS_OPS[] = {
     {.name = "chat.add",
+     .audit_when = "the bot of a webhook or slash command",
      .run = op_chat_add,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can add and remove members"),
      .flags = OP_SPEAKS,
@@ -268,6 +269,7 @@ const struct op_row MEMBERS_OPS[] = {
      .answer = "{\"seq\":3}"},
 
     {.name = "chat.kick",
+     .audit_when = "the bot of a webhook or slash command",
      .run = op_chat_kick,
      .allow = ALLOW_GROUP_ADMINS("only the owner and admins can add and remove members"),
      .does = "Removes members from a group. Owners and admins may remove members whose role is "

@@ -23,7 +23,7 @@ static int read_visible(struct rpc *rpc, struct slice chat, struct group_state *
     return err == 0 && (purged || (*role == ROLE_NONE && !state->rules.open)) ? ERR_NO_STREAM : err;
 }
 
-static int undelete_once(struct rpc *rpc, bool *audited)
+static int undelete_once(struct rpc *rpc, bool *charged)
 {
     struct group_state state = {0};
     struct title_lock lock = {0};
@@ -38,14 +38,11 @@ static int undelete_once(struct rpc *rpc, bool *audited)
     if (!state.deleted) rpc_audit_waive(rpc);
     /* Deleting and undeleting in turn could otherwise fill the audit log. */
     struct fault fault = {0};
-    if (state.deleted && !*audited && !quota_archive(rpc->worker, rpc->user, &fault))
+    if (state.deleted && !*charged && !quota_archive(rpc->worker, rpc->user, &fault))
         return rpc_refuse(rpc, fault);
+    *charged = state.deleted;
     if (state.deleted && state.rules.open && state.title.len > 0)
         err = title_lock(rpc, state.chat, state.title.data, &lock);
-    if (err == 0 && state.deleted && !*audited) {
-        *audited = true;
-        err = rpc_audit(rpc, state.chat, state.rules.open ? state.title : slice_str(""));
-    }
     if (err == 0) err = group_undelete(rpc->task, &state, rpc->user);
     title_unlock(rpc, &lock, err);
     if (err == 0) out_key_uint(rpc->reply, "seq", state.last);
@@ -54,14 +51,8 @@ static int undelete_once(struct rpc *rpc, bool *audited)
 
 static int op_chat_undelete(struct rpc *rpc)
 {
-    bool audited = false;
-    struct conflicts conflicts = conflicts_begin(rpc->task);
-    for (int paused = 0; paused == 0; paused = conflicts_pause(&conflicts)) {
-        int err = undelete_once(rpc, &audited);
-        if (err != ERR_REJECTED) return err;
-        conflicts_keep_memory(&conflicts); /* The audit entry is in it. */
-    }
-    return ERR_BUSY;
+    bool charged = false;
+    return RETRY_CONFLICTS(rpc->task, undelete_once(rpc, &charged));
 }
 
 static int op_chat_deleted(struct rpc *rpc)

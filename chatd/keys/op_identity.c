@@ -271,6 +271,20 @@ static bool replacement_is_signed(const struct new_identity *request, const stru
     return signature_valid(keys->identity.id, statement, arg_text(rpc->args, "proof"));
 }
 
+/* Clients replace an unused identity by themselves after a logout from the only device. Nothing is
+ * lost then, so the audit log must not show a reset. */
+static int audit_replacement(struct rpc *rpc, struct user_keys *keys)
+{
+    struct slice secrets, chats;
+    int err = db_list(rpc->task, keys->stream, slice_str(KEYS_SECRET), 1, &secrets);
+    if (err == 0) err = db_list(rpc->task, keys->stream, slice_str(KEYS_CHAT), 1, &chats);
+    if (err != 0) return err;
+    if (secrets.len > 0 || chats.len > 0 || keys_any_unlocked(keys))
+        return rpc_audit(rpc, rpc->user, slice_str(""));
+    rpc_audit_waive(rpc);
+    return 0;
+}
+
 static int approve(struct new_identity *request)
 {
     struct rpc *rpc = request->use.rpc;
@@ -289,7 +303,7 @@ static int approve(struct new_identity *request)
     if (keys_find(keys, request->use.id) == NULL)
         return device_refuse_unknown(rpc, request->use.id);
     if (!replacement_is_signed(request, keys)) err = check_not_taken_over(rpc, keys);
-    if (err == 0) err = rpc_audit(rpc, rpc->user, slice_str(""));
+    if (err == 0) err = audit_replacement(rpc, keys);
     request->approved = keys->version;
     return err;
 }
@@ -352,12 +366,13 @@ const struct op_row KEYS_IDENTITY_OPS[] = {
      .guards = GUARD_ALLOW_MUTED | GUARD_AUDIT,
      .reauth = &REAUTH_RECENT,
      .exempt = replaces_nothing,
-     .audit_when = "a replacement",
+     .audit_when = "replacing an identity that is in use",
      .run = op_keys_identity,
      .does = "Sets the user's [encryption identity](ENCRYPTION.md#identities), together with its "
              "dehydrated device and secret storage. If the user had an identity, this removes all "
              "their other encryption devices, secret storage and the key backup. That needs "
-             "reauthentication, and is recorded in the audit log. Repeating the request with the "
+             "reauthentication, and is audited if the identity was in use. Repeating the request "
+             "with the "
              "same master key succeeds.",
      .fields = FIELDS(
          REQUIRED("if_ver", INT, "`ver` from `keys.mine`; checked if the user has an identity"),

@@ -145,9 +145,7 @@ static int op_user_reset(struct rpc *rpc)
                               .user = arg_text(rpc->args, "user"),
                               .by = rpc->user,
                               .factor = arg_flag(rpc->args, "factor")};
-    int err = rpc_audit(rpc, link.user, slice_str(link.factor ? RESET_WITH_FACTOR : ""));
-    if (err == 0) err = reset_link_create(rpc->task, &link);
-    rpc_audit_end(rpc, err); /* Record the reason for a refusal. */
+    int err = reset_link_create(rpc->task, &link);
     if (err == ERR_NOT_FOUND)
         return rpc_fail(rpc, FAULT_DENIED,
                         "this user has no Parley account, or the account is deactivated");

@@ -1,4 +1,3 @@
 target_sources(parley_chat PRIVATE
   op_report.c
-  op_reports.c
-  op_silence.c)
+  op_reports.c)

@@ -113,15 +113,12 @@ static int no_report(struct rpc *rpc)
     return rpc_fail(rpc, FAULT_GONE, "no such report, or it is already closed");
 }
 
-/* Record the action in the audit log, and read the report that the request names. */
-static int begin_review(struct rpc *rpc, struct record_view *report)
+/* Read the report that the request names. */
+static int read_report(struct rpc *rpc, struct record_view *report)
 {
     seq_t id = (seq_t)arg_number(rpc->args, "id");
-    int err = rpc_audit(rpc, task_format(rpc->task, "report %llu", (unsigned long long)id),
-                        slice_str(""));
-    if (err != 0) return err;
     struct store_query query = query_records(slice_str(REPORTS_STREAM), id, 1);
-    err = db_query(rpc->task, &query);
+    int err = db_query(rpc->task, &query);
     if (err != 0 && err != ERR_NO_STREAM && err != ERR_RESET) return err;
     struct slice rows = buf_bytes(&query.rows);
     bool open = next_record(&rows, report) && report->seq == id && report->kind == REPORT_MADE &&
@@ -139,9 +136,19 @@ static int commit_closing(struct task *task, seq_t report, struct slice payload)
     return db_commit(txn);
 }
 
-static int close_report(struct rpc *rpc, const struct record_view *report)
+/* The audit entry's details are the ids of the message's author and chat. */
+static int close_report(struct rpc *rpc, const char *action, const struct record_view *report)
 {
-    return commit_closing(rpc->task, report->seq, closing_payload(rpc, report));
+    struct slice author = plain_member(report->payload, "u");
+    struct slice chat = plain_member(report->payload, "c");
+    struct audit *audit;
+    int err =
+        audit_open(rpc->task, action, task_format(rpc->task, "report %" PRIu64, report->seq),
+                   task_format(rpc->task, "%.*s %.*s", (int)author.len, (const char *)author.data,
+                               (int)chat.len, (const char *)chat.data),
+                   &audit);
+    if (err == 0) err = commit_closing(rpc->task, report->seq, closing_payload(rpc, report));
+    return audit_close_attempt(audit, err);
 }
 
 /* The subject is the report's id, and the value is its closing payload. */
@@ -172,8 +179,8 @@ static int enqueue_closing(struct rpc *rpc, const struct record_view *report)
 static int op_report_close(struct rpc *rpc)
 {
     struct record_view report = {0};
-    int err = begin_review(rpc, &report);
-    if (err == 0) err = close_report(rpc, &report);
+    int err = read_report(rpc, &report);
+    if (err == 0) err = close_report(rpc, "report.close", &report);
     return err == ERR_REJECTED ? no_report(rpc) : err;
 }
 
@@ -204,7 +211,7 @@ static int read_reported(struct rpc *rpc, struct slice chat, seq_t seq, struct r
 }
 
 /* Delete the reported message. Succeeds if it has already been deleted or has expired. */
-static int delete_reported(struct rpc *rpc, const struct record_view *report)
+static int delete_reported(struct rpc *rpc, const struct record_view *report, bool *deleted)
 {
     struct slice chat = plain_member(report->payload, "c"), number;
     if (!scan_member(report->payload, "s", &number)) return ERR_CORRUPT;
@@ -224,7 +231,8 @@ static int delete_reported(struct rpc *rpc, const struct record_view *report)
     unsigned hold_check = txn->txn.checks_count;
     if (!held) db_if_absent(txn, slice_str(KEEP_HOLD));
     deletion_add(txn, rpc->user, &message);
-    err = db_commit(txn);
+    err = audit_commit(txn, "message.delete", event_user(&message), chat);
+    *deleted = err == 0;
     /* A legal hold has just been added. The client's retry saves a copy first. */
     if (err == ERR_REJECTED && txn->outcome.failed == hold_check) return ERR_BUSY;
     return err == ERR_REJECTED ? 0 : err;
@@ -235,11 +243,12 @@ static int delete_reported(struct rpc *rpc, const struct record_view *report)
 static int op_report_delete(struct rpc *rpc)
 {
     struct record_view report = {0};
-    int err = begin_review(rpc, &report);
+    bool deleted = false;
+    int err = read_report(rpc, &report);
     if (err == 0) err = enqueue_closing(rpc, &report);
-    if (err == 0) err = delete_reported(rpc, &report);
+    if (err == 0) err = delete_reported(rpc, &report, &deleted);
     if (err != 0) return err;
-    err = close_report(rpc, &report);
+    err = close_report(rpc, deleted ? "report.delete" : "report.close", &report);
     return err == 0 || err == ERR_REJECTED ? 0 : ERR_UNKNOWN;
 }
 
@@ -280,6 +289,7 @@ const struct op_row REPORTS_OPS[] = {
      .answer = "{}"},
 
     {.name = "report.delete",
+     .audit_when = "yes, and the deletion too",
      .run = op_report_delete,
      .flags = OP_ORG_ADMIN,
      .does =

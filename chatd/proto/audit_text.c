@@ -5,7 +5,8 @@
 
 /* The text template for each audit action. The first matching row is used. A row matches if `what`
  * equals the action, and `how` is NULL or a prefix of the event's details. The rest of the details
- * replaces {how}. A template with {on} matches only events that have a target. */
+ * replaces {how}. If they are ids, {1} and {2} are the names for the first and the second. A
+ * template with {on} or {1} matches only events that have a target or details. */
 static const struct line {
     const char *what, *how, *words;
 } LINES[] = {
@@ -52,6 +53,8 @@ static const struct line {
     {"user.silence", NULL, "muted {on} {how}"},
     {"bot.add", NULL, "created the bot {how}"},
     {"hook.add", NULL, "created the webhook {how} for {on}"},
+    {"hook.remove", NULL, "removed the webhook {how} from {on}"},
+    {"command.remove", NULL, "removed the command /{how} from {on}"},
     {"command.add", NULL, "created the command /{how} in {on}"},
     {"bot.actions", NULL, "changed where the clicks of {on} are sent"},
     {"bot.token", NULL, "issued a new token for {on}"},
@@ -66,16 +69,18 @@ static const struct line {
     {"invite.new", NULL, "created an invitation to {on}: {how}"},
     {"invite.new", NULL, "created an invitation: {how}"},
     {"invite.end", NULL, "revoked invitation {on}"},
+    {"report.close", NULL, "closed {on}, about a message of {1} in {2}"},
     {"report.close", NULL, "closed {on}"},
+    {"report.delete", NULL, "closed {on}, after deleting the message of {1} in {2}"},
     {"report.delete", NULL, "deleted the message of {on}"},
-    {"message.delete", NULL, "deleted a message of {on} in {how}"},
-    {"chat.owner", NULL, "transferred ownership of {on} {how}"},
-    {"chat.archive", NULL, "archived {on} {how}"},
-    {"chat.unarchive", NULL, "unarchived {on} {how}"},
-    {"chat.delete", NULL, "deleted the channel {on} {how}"},
-    {"chat.undelete", NULL, "brought back the channel {on} {how}"},
+    {"message.delete", NULL, "deleted a message of {on} in {1}"},
+    {"chat.owner", "to ", "transferred ownership of {on} to {1}"},
+    {"chat.archive", NULL, "archived {on}"},
+    {"chat.unarchive", NULL, "unarchived {on}"},
+    {"chat.delete", NULL, "deleted the channel {on}"},
+    {"chat.undelete", NULL, "brought back the channel {on}"},
     {"chat.private", NULL, "made {on} private"},
-    {"user.kick", NULL, "removed {on} from {how}"},
+    {"user.kick", NULL, "removed {on} from {1}"},
     {"hold.add", "end-to-end encrypted",
      "placed a legal hold on {on}, which is end-to-end encrypted"},
     {"hold.add", NULL, "placed a legal hold on {on}"},
@@ -93,6 +98,7 @@ static const struct line {
     {"chat.export", NULL, "exported all chats {how}"},
     {"user.export", NULL, "exported the data of {on}"},
     {"trace", NULL, "traced the requests of {on}"},
+    {"user.erase", "finished", "finished erasing {on}"},
     {"user.erase", NULL, "erased {on}"},
     {"org.keep", "chats keep: ", "set the default retention of all chats to {how}"},
     {"org.keep", "groups keep: ", "set the default retention of channels to {how}"},
@@ -157,28 +163,36 @@ static bool fits(const struct line *line, const char *what, const char *on, cons
 {
     return strcmp(line->what, what) == 0 &&
            (line->how == NULL || strncmp(line->how, how, strlen(line->how)) == 0) &&
-           (on[0] != '\0' || strstr(line->words, "{on}") == NULL);
+           (on[0] != '\0' || strstr(line->words, "{on}") == NULL) &&
+           (how[0] != '\0' || strstr(line->words, "{1}") == NULL);
 }
 
-static void fill(const char *words, const char *on, const char *how, struct buf *out)
+static void fill(const char *words, const char *on, const char *how, struct audit_names names,
+                 struct buf *out)
 {
+    struct slice second = slice_str(how), first = slice_split(&second, ' ');
     for (const char *at = words; *at != '\0';) {
         size_t plain = strcspn(at, "{");
         buf_put(out, at, plain);
         at += plain;
         if (*at == '\0') break;
-        buf_str(out, starts_with(at, "{on}") ? on : how);
+        if (at[1] == '1' || at[1] == '2')
+            buf_str(out, names.label(names.arg, at[1] == '1' ? first : second));
+        else
+            buf_str(out, starts_with(at, "{on}") ? on : how);
         at = strchr(at, '}') + 1;
     }
     /* Remove the trailing space that an empty placeholder leaves. */
     if (out->data[out->len - 1] == ' ') out->len--;
 }
 
-void audit_describe(const char *what, const char *on, const char *how, struct buf *out)
+void audit_describe(const char *what, const char *on, const char *how, struct audit_names names,
+                    struct buf *out)
 {
     for (size_t i = 0; i < ARRAY_COUNT(LINES); i++) {
         if (!fits(&LINES[i], what, on, how)) continue;
-        fill(LINES[i].words, on, how + (LINES[i].how == NULL ? 0 : strlen(LINES[i].how)), out);
+        fill(LINES[i].words, on, how + (LINES[i].how == NULL ? 0 : strlen(LINES[i].how)), names,
+             out);
         return;
     }
     buf_str(out, what);

@@ -8,8 +8,15 @@
 #include "log/base/codec.h"
 
 bool audit_action_is_known(struct slice what);
+
+/* `label` returns the text to show for the id of a user or chat. */
+struct audit_names {
+    const char *(*label)(void *arg, struct slice id);
+    void *arg;
+};
 /* Append a description of an audit event. `what` and `how` are as recorded (chatd/db/audit.h); `on`
  * is the target's display name. Unknown actions are printed as recorded. */
-void audit_describe(const char *what, const char *on, const char *how, struct buf *out);
+void audit_describe(const char *what, const char *on, const char *how, struct audit_names names,
+                    struct buf *out);
 
 #endif /* CHATD_PROTO_AUDIT_TEXT_H_ */

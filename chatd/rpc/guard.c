@@ -32,27 +32,29 @@ int rpc_audit(struct rpc *rpc, struct slice on, struct slice how)
 int rpc_audit_as(struct rpc *rpc, const char *action, struct slice on, struct slice how)
 {
     struct rpc_impl *impl = rpc_impl(rpc);
-    char from[SOCK_HOST_BYTES];
     CHECK(guard_audits(rpc->op));
     CHECK(impl->audit == NULL);
-    if (rpc->task->scheduler->stopped) return ERR_CANCELED;
-    sock_host_text(rpc->address, from);
-    impl->audit_due = false;
-    impl->audit = audit_make(&(struct audit_event){
-        .by = rpc->user, .from = slice_str(from), .what = slice_str(action), .on = on, .how = how});
-    audit_begin(impl->audit, rpc->task->client, task_wake, rpc->task);
-    return task_wait(rpc->task);
+    return audit_open(rpc->task, action, on, how, &impl->audit);
 }
 
 void rpc_audit_waive(struct rpc *rpc)
 {
-    rpc_impl(rpc)->audit_due = false;
+    audit_skip(rpc->task);
 }
 
 void rpc_audit_end(struct rpc *rpc, int err)
 {
-    audit_end(rpc_impl(rpc)->audit, err, NULL, NULL);
+    audit_close(rpc_impl(rpc)->audit, err);
     rpc_impl(rpc)->audit = NULL;
+}
+
+/* From here on, the changes that the request makes are recorded in the caller's name. */
+static void set_actor(struct rpc *rpc)
+{
+    char *from = task_alloc(rpc->task, SOCK_HOST_BYTES);
+    sock_host_text(rpc->address, from);
+    rpc->task->actor = task_alloc(rpc->task, sizeof(struct audit_actor));
+    *rpc->task->actor = (struct audit_actor){.by = rpc->user, .from = slice_str(from)};
 }
 
 /* ---- authenticating and authorizing the caller ---- */
@@ -112,10 +114,10 @@ static int check_guards(struct rpc *rpc)
     const struct op_row *row = rpc->op;
     int err = op_is_route(row) ? check_cookie(rpc) : check_session(rpc);
     if (err == 0 && (row->flags & OP_ORG_ADMIN)) err = require_admin(rpc);
+    if (guard_audits(row) || (row->audit_when != NULL && rpc->user.len > 0)) set_actor(rpc);
     if (err == 0 && row->exempt != NULL) err = row->exempt(rpc, &rpc->exempt);
     if (err != 0 || rpc->exempt) return err;
     if (row->reauth != NULL) err = row->reauth->check(rpc);
-    rpc_impl(rpc)->audit_due = guard_audits(row);
     if (err != 0 || row->audit_on == NULL) return err;
     return rpc_audit(rpc, arg_text(rpc->args, row->audit_on), slice_str(""));
 }
@@ -128,6 +130,6 @@ int guard_run(struct rpc *rpc)
      * skip this, and continue even if their connection has closed. */
     if (err == 0 && !op_is_route(row) && !(row->flags & OP_ORG_ADMIN)) err = check_session(rpc);
     if (err == 0) err = row->run(rpc);
-    if (err != 0 || !rpc_impl(rpc)->audit_due) return err;
+    if (err != 0 || !guard_audits(row) || rpc->exempt || rpc->task->actor->accounted) return err;
     return rpc_audit(rpc, slice_str(""), slice_str("")) == 0 ? 0 : ERR_UNKNOWN;
 }

@@ -69,8 +69,8 @@ struct op_row {
     const char *audit_as;        /* The action in the audit log, if it is not the row's name. */
     const char
         *audit_on; /* The field that is the entry's subject. NULL: the handler calls rpc_audit. */
-    /* For the manual: which requests are audited, if not all. Logins and `send` have only this,
-     * because browser_log_in and the hot path write their entries. */
+    /* For the manual: which requests are audited, if not all. An operation that seldom makes
+     * an audited change, such as a login or `chat.kick`, has only this. */
     const char *audit_when;
     /* Optional: decide whether this request needs neither reauth nor an audit entry. If that
      * depends on stored state, the handler must check rpc->exempt against what it reads. */

@@ -65,7 +65,7 @@ int rpc_parse(struct rpc_impl *impl, const char *name, struct slice line)
 static void finish(struct rpc_impl *impl, int err)
 {
     bool refused = impl->refused && err == ERR_PERM;
-    audit_end(impl->audit, refused ? ERR_REJECTED : err, NULL, NULL);
+    audit_close(impl->audit, refused ? ERR_REJECTED : err);
     if (err == 0) {
         struct buf ignored = {0};
         if (op_names_ignored(impl->rpc.op)) ignored_find(&impl->args, &ignored);

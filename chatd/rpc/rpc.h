@@ -124,11 +124,12 @@ void rpc_leave_pool(struct rpc *rpc);
 /* Stop counting a long poll among the user's running handlers. The caller must limit such polls. */
 void rpc_begin_long_poll(struct rpc *rpc);
 
-/* Write an audit record before performing an action. This is for audited operations that do not set
- * `audit_on`. If the write fails, the handler must not perform the action. `on` is the target user
- * or chat, and `how` is a description. The handler's result is later recorded as the outcome.
+/* Write an audit record before performing an action. This is for a change that only this operation
+ * makes; a function that `parley` shares uses audit_open (chatd/db/audit.h) instead. If the write
+ * fails, the handler must not perform the action. `on` is the target user or chat, and `how` is a
+ * description. The handler's result is later recorded as the outcome.
  *
- * If a handler succeeds without calling rpc_audit or rpc_audit_waive, the dispatcher writes a
+ * If a handler succeeds without an entry or a call of rpc_audit_waive, the dispatcher writes a
  * record without details before responding. */
 MUST_CHECK int rpc_audit(struct rpc *rpc, struct slice on, struct slice how);
 /* Like rpc_audit, but the caller chooses the action name. */

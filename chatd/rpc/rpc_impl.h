@@ -14,7 +14,6 @@ struct rpc_impl {
     struct fault fault;
     bool refused; /* True if `fault` is set. */
     struct audit *audit;
-    bool audit_due; /* The request needs an audit entry, and has none yet. */
     struct budget_waiter pool_slot, stack_slot;
 
     /* The remaining fields are unused on an HTTP route. */

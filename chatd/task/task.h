@@ -62,6 +62,7 @@ struct task {
     bool nested;
     uint32_t deadline_ms; /* The timeout of each log store request, or 0 for the default. */
     struct task_request request;
+    struct audit_actor *actor; /* Optional: who the audit log names (chatd/db/audit.h). */
 
     void (*run)(struct task *task, void *arg); /* The fields from here on are private. */
     void *arg;

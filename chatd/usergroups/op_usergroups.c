@@ -67,9 +67,10 @@ static bool admits_more(const struct user_group *before, const struct user_group
     return more;
 }
 
-static int decide(struct db_txn *txn)
+static int decide(struct rpc *rpc, struct db_txn *txn, const struct user_group *group,
+                  struct slice chat)
 {
-    int err = db_decide(txn);
+    int err = user_group_commit(txn, group, rpc->op->name, chat);
     if (err == 0) user_group_finish(txn);
     return err;
 }
@@ -168,11 +169,10 @@ static int try_set(struct rpc *rpc, bool first, bool erased[])
     if (err == 0) err = set_members(rpc, &group, first, erased);
     if (err == 0 && group.channels_count > 0 && admits_more(&before, &group))
         err = check_channels(rpc, &group);
-    if (err == 0 && first) err = rpc_audit(rpc, slice_str(""), user_group_text(rpc->task, &group));
     if (err != 0) return err;
     struct db_txn *txn = user_group_txn(rpc->task, &group);
     if (group.version == 0) user_groups_fence(txn, fence);
-    return decide(txn);
+    return decide(rpc, txn, &group, slice_str(""));
 }
 
 static int op_set(struct rpc *rpc)
@@ -182,21 +182,19 @@ static int op_set(struct rpc *rpc)
     return RETRY_CONFLICTS(rpc->task, try_set(rpc, attempt++ == 0, erased));
 }
 
-static int try_delete(struct rpc *rpc, bool first)
+static int try_delete(struct rpc *rpc)
 {
     struct slice handle = arg_text(rpc->args, "handle");
     struct user_group group;
     int err = user_group_read(rpc->task, handle, &group);
-    if (group.version == 0) group.handle = handle;
-    if (err == 0 && first) err = rpc_audit(rpc, slice_str(""), user_group_text(rpc->task, &group));
+    if (group.version == 0) rpc_audit_waive(rpc);
     if (err != 0 || group.version == 0) return err;
-    return decide(user_group_delete_txn(rpc->task, &group));
+    return decide(rpc, user_group_delete_txn(rpc->task, &group), &group, slice_str(""));
 }
 
 static int op_delete(struct rpc *rpc)
 {
-    unsigned attempt = 0;
-    return RETRY_CONFLICTS(rpc->task, try_delete(rpc, attempt++ == 0));
+    return RETRY_CONFLICTS(rpc->task, try_delete(rpc));
 }
 
 /* Only administrators of the organization link a group, because its members are added whether or
@@ -212,7 +210,7 @@ static int authorize_link(struct rpc *rpc, struct slice chat, bool links)
     return rpc_fail(rpc, FAULT_DENIED, "only the owner and admins can add and remove members");
 }
 
-static int try_link(struct rpc *rpc, bool links, bool first)
+static int try_link(struct rpc *rpc, bool links)
 {
     struct slice chat = arg_text(rpc->args, "c");
     struct user_group group;
@@ -223,7 +221,7 @@ static int try_link(struct rpc *rpc, bool links, bool first)
     if (links && group.version == 0)
         return rpc_fail(rpc, FAULT_GONE, "no user group has this handle");
     if (user_group_has_channel(&group, chat) == links) {
-        if (first) rpc_audit_waive(rpc);
+        rpc_audit_waive(rpc);
         return 0;
     }
     if (links)
@@ -231,20 +229,17 @@ static int try_link(struct rpc *rpc, bool links, bool first)
     else
         user_group_unlink(rpc->task, &group, chat);
     if (why != NULL) return rpc_fail(rpc, FAULT_DENIED, "%s", why);
-    if (err == 0 && first) err = rpc_audit(rpc, chat, user_group_text(rpc->task, &group));
-    return err != 0 ? err : decide(user_group_txn(rpc->task, &group));
+    return err != 0 ? err : decide(rpc, user_group_txn(rpc->task, &group), &group, chat);
 }
 
 static int op_link(struct rpc *rpc)
 {
-    unsigned attempt = 0;
-    return RETRY_CONFLICTS(rpc->task, try_link(rpc, true, attempt++ == 0));
+    return RETRY_CONFLICTS(rpc->task, try_link(rpc, true));
 }
 
 static int op_unlink(struct rpc *rpc)
 {
-    unsigned attempt = 0;
-    return RETRY_CONFLICTS(rpc->task, try_link(rpc, false, attempt++ == 0));
+    return RETRY_CONFLICTS(rpc->task, try_link(rpc, false));
 }
 
 /* ---- reading ---- */
@@ -396,6 +391,7 @@ static int op_reach(struct rpc *rpc)
 
 const struct op_row USERGROUP_OPS[] = {
     {.name = "usergroup.set",
+     .audit_when = "a change",
      .run = op_set,
      .flags = OP_ORG_ADMIN,
      .does =
@@ -520,6 +516,7 @@ const struct op_row USERGROUP_OPS[] = {
      .answer = "{}"},
 
     {.name = "usergroup.delete",
+     .audit_when = "a change",
      .run = op_delete,
      .flags = OP_ORG_ADMIN,
      .does = "Deletes a user group, if it exists, and ends the memberships that it gave. Only for "

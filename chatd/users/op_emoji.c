@@ -75,7 +75,6 @@ static int op_remove(struct rpc *rpc)
 {
     struct slice name = arg_text(rpc->args, "name");
     int err = check_name(rpc, name);
-    if (err == 0) err = rpc_audit(rpc, slice_str(""), name);
     if (err == 0) err = custom_emoji_remove(rpc->task, name);
     return err != 0 ? err : custom_emoji_publish(rpc->task);
 }
@@ -214,6 +213,7 @@ const struct op_row EMOJI_OPS[] = {
                "\",\"mime\":\"image/webp\",\"data\":\"" EXAMPLE_IMAGE "\"}],\"omitted\":[]}"},
 
     {.name = "emoji.remove",
+     .audit_when = "a change",
      .run = op_remove,
      .flags = OP_ORG_ADMIN,
      .pool = POOL_EMOJI,

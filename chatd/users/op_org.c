@@ -76,7 +76,6 @@ static int op_org_set(struct rpc *rpc)
         return rpc_fail(rpc, FAULT_FIELD,
                         "channels has %.*s, which is archived or not an open group",
                         (int)invalid.len, (const char *)invalid.data);
-    if (err == 0) err = rpc_audit(rpc, slice_str(""), org_change_text(rpc->task, &change));
     if (err == 0) err = org_change_apply(rpc->task, &change);
     return err != 0 ? err : reply_org(rpc, true);
 }
@@ -96,6 +95,7 @@ static const struct field ORG_FIELDS[] = {
 
 const struct op_row ORG_OPS[] = {
     {.name = "org.set",
+     .audit_when = "a change",
      .run = op_org_set,
      .flags = OP_ORG_ADMIN,
      .does = "Changes the organization's name, logo, email domains, default channels or meeting "

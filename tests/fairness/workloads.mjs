@@ -610,6 +610,7 @@ const ADMINISTRATION = {
     'user.logout': onAnotherAccount('user.logout', { remove_password: true }),
     'user.deactivate': onAnotherAccount('user.deactivate'),
     'user.activate': onAnotherAccount('user.activate'),
+    'user.erase': repeated('user.erase', { user: 'nobody' }, { ...admin, expect: 'FIELD' }),
     'admin.settings': repeated('admin.settings', {}, admin),
     'admin.set': repeated('admin.set', { setting: 'notifications', value: 'text' }, admin),
     retention: repeated('retention', {}, admin),

@@ -10,8 +10,9 @@ const STEPS_TO_FINISH = 50; // A result is written after the reply, so a later k
 
 /* The actions whose target is compared. */
 const HAS_TARGET = /^(user\.(?!join)|chat\.|bot\.(remove|adopt)|message\.|keep$)/;
+/* The model does not know which of its integrations are slash commands. */
 const keyOf = ({ by = 'an operator', what, on }) =>
-    `${what} by ${by} ${HAS_TARGET.test(what) && on ? `on ${on}` : ''}`;
+    `${what.replace('command.remove', 'hook.remove')} by ${by} ${HAS_TARGET.test(what) && on ? `on ${on}` : ''}`;
 
 /* Requests that are recorded whenever they succeed, with the names of their actions. */
 const sameNames = (...names) => Object.fromEntries(names.map((name) => [name, name]));
@@ -19,7 +20,7 @@ const ALWAYS = {
     // Administrators' changes to users, invitations, bots, reports, settings and retention.
     ...sameNames('user.role', 'user.deactivate', 'user.activate', 'user.silence', 'user.reset'),
     ...sameNames('user.login', 'user.logout', 'invite.new', 'invite.end', 'org.set'),
-    ...sameNames('bot.add', 'bot.remove', 'bot.adopt', 'report.close', 'report.delete'),
+    ...sameNames('bot.add', 'bot.remove', 'bot.adopt', 'report.close', 'user.erase'),
     ...sameNames('usergroup.set', 'usergroup.delete', 'emoji.add', 'emoji.remove'),
     'admin.set': 'org.people',
     'retention.set': 'keep',
@@ -33,6 +34,53 @@ const ALWAYS = {
     'factor/codes': 'factor.codes',
 };
 
+/* Whether a request or command changes anything. The world is still as it was before. */
+const CHANGES = {
+    'user.role': (world, { user, rank }) => world.user(user)?.rank !== rank,
+    'user.deactivate': (world, { user }) => !world.user(user)?.deactivated,
+    'user.activate': (world, { user }) => Boolean(world.user(user)?.deactivated),
+    'user.erase': (world, { user }) => !world.user(user)?.erased,
+    'user.silence': (world, { user, until }) => until > 0 !== Boolean(world.user(user)?.silenced),
+    'bot.remove': (world, { user }) => !world.user(user)?.removed,
+    'org.people': (world, { value }) => world.people !== value,
+    'org.notices': (world, { value }) => world.notices !== value,
+    'org.factor': (world, { value }) => (world.secondFactor ?? 'optional') !== value,
+    'emoji.remove': (world, { name }) => world.emoji.has(name),
+    'usergroup.delete': (world, { handle }) => world.userGroups.has(handle),
+    'usergroup.set': (world, { handle, users }) =>
+        world.userGroups
+            .get(handle)
+            ?.filter(({ erased }) => !erased)
+            .map(({ id }) => id)
+            .sort()
+            .join() !==
+        users
+            .filter((id) => !world.user(id)?.erased)
+            .sort()
+            .join(),
+    'invite.end': (world, { id }) => world.invitations.some((one) => one.id === id && !one.ended),
+    keep: (world, { c, days }) => world.groups.find(({ id }) => id === c)?.retentionDays !== days,
+};
+
+/** The entry of a request or command that succeeded. @returns {Expected} */
+function entryOf(world, what, on, fields) {
+    const hook = what === 'bot.remove' && world.user(on);
+    if (hook?.kind === 'hook' && hook.chat.members.has(hook)) return { what: 'hook.remove' };
+    return ifChanged(CHANGES[what]?.(world, fields) ?? true, what, on);
+}
+
+/** A webhook or command starts and stops with its bot's membership. @returns {Expected[]} */
+function membershipEntries(world, op, { c, users }) {
+    if (!['chat.add', 'chat.kick', 'chat.ban'].includes(op) || !Array.isArray(users)) return [];
+    const hooks = users
+        .map((id) => world.user(id))
+        .filter((user) => user?.kind === 'hook' && user.chat.id === c && !user.removed);
+    if (op === 'chat.add')
+        return hooks.flatMap(() => ['hook.add', 'command.add'].map((what) => ({ what, min: 0 })));
+    // An outgoing webhook has ended for good if its bot has left once.
+    return hooks.map((hook) => ifChanged(hook.path && hook.chat.members.has(hook), 'hook.remove'));
+}
+
 /* Every command that the model runs is recorded, by default under its first two words. */
 const COMMANDS = {
     'org.notifications': 'org.notices',
@@ -42,7 +90,7 @@ const COMMANDS = {
     'webhook.add': 'hook.add',
 };
 
-/** A request that changes nothing may be recorded, but need not be. @returns {Expected} */
+/** A request that changes nothing needs no entry. audit_paths_test checks that it has none. @returns {Expected} */
 export const ifChanged = (changed, what, on) => ({ what, on, min: changed ? 1 : 0 });
 
 /** Only administrators' logins are recorded. @returns {Expected[]} */
@@ -69,7 +117,10 @@ export class AuditLog {
 
     /** @param {Expected[]} further The entries that depend on the state, which the step knows. */
     noteRequest(client, op, fields, { code, repeated, value }, further = []) {
-        const always = ALWAYS[op] ? [{ what: ALWAYS[op], on: fields.user ?? fields.c }] : [];
+        const { world } = this.run;
+        const always = ALWAYS[op]
+            ? [entryOf(world, ALWAYS[op], fields.user ?? fields.c, fields)]
+            : membershipEntries(world, op, fields);
         const by = client?.user.id ?? value?.user;
         for (const entry of [...always, ...further]) {
             // A sign-up is recorded afterward, so a kill can come in between.
@@ -81,9 +132,11 @@ export class AuditLog {
     }
 
     /** @param {string[]} words The arguments of a `parley` command that succeeded. */
-    noteCommand([noun, verb, target]) {
+    noteCommand([noun, verb, target, rank, hours]) {
         const name = noun === 'invite' ? 'invite.new' : `${noun}.${verb}`;
-        this.expect({ what: COMMANDS[name] ?? name, on: target === 'all' ? undefined : target });
+        const fields = { user: target, value: target, rank, until: Number(hours) };
+        const on = target === 'all' ? undefined : target;
+        this.expect(entryOf(this.run.world, COMMANDS[name] ?? name, on, fields));
     }
 
     /** @param {object[]} entries The whole log. */

@@ -52,6 +52,7 @@ const PREPARATIONS = {
     'webhook.add': ['make a group admin an administrator'],
     'command.add': ['make a group admin an administrator'],
     'user.activate': ['user.deactivate'],
+    'user.erase': ['user.deactivate'],
 };
 
 /* The scripted steps of every seed use all routes, but a kill can make them skip the digest. */

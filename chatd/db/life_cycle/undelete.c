@@ -237,7 +237,7 @@ int group_undelete(struct task *task, struct group_state *state, struct slice by
     db_drop(txn, slice_str(TOMBSTONE_NO_HISTORY));
     hidden_drop_saved(txn);
     group_append_event(txn, EVENT_UNDELETE, by, buf_bytes(body));
-    err = db_decide(txn);
+    err = group_commit_action(txn, "chat.undelete", state);
     if (err != 0) return err;
     state->last = txn->outcome.last;
     return group_finish_undeletion(task, state->chat, by) != 0 ? ERR_UNKNOWN : 0;

@@ -54,7 +54,7 @@ export class Admin {
     }
 
     /**
-     * @param {Search & {filter?: string}} [search] - filter: all, admins, guests or deactivated
+     * @param {Search & {filter?: string, no_factor?: boolean}} [search] - filter: all, admins, guests or deactivated
      * @returns {Promise<{users: Account[], next?: string}>}
      */
     async users(search = {}) {
@@ -78,6 +78,15 @@ export class Admin {
     /** @param {string} user @param {boolean} active */
     async setActive(user, active) {
         await this.client.session.request(active ? 'user.activate' : 'user.deactivate', { user });
+    }
+
+    /**
+     * Permanently erases a deactivated user.
+     * @param {string} user
+     * @param {string} [old] - the administrator's password, unless their login is recent
+     */
+    async erase(user, old) {
+        await this.client.session.request('user.erase', { user, old });
     }
 
     /** @returns {Promise<Record<string, string>>} */

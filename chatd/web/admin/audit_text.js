@@ -109,11 +109,23 @@ const WORDS = new Map([
     ['invite.end', () => t('Revoked an invitation')],
     ['bot.add', ({ how }) => t('Created the bot {how}', { how })],
     ['hook.add', ({ on, how }) => t('Created the webhook {how} in {on}', { on, how })],
+    ['hook.remove', ({ on, how }) => t('Removed the webhook {how} from {on}', { on, how })],
+    ['command.remove', ({ on, how }) => t('Removed the command /{how} from {on}', { on, how })],
     ['command.add', ({ on, how }) => t('Created the command /{how} in {on}', { on, how })],
     ['bot.adopt', ({ on }) => t('Took ownership of {on}', { on })],
     ['bot.remove', ({ on }) => t('Removed {on}', { on })],
-    ['report.close', ({ on }) => t('Closed {on}', { on })],
-    ['report.delete', ({ on }) => t('Deleted the message in {on}', { on })],
+    [
+        'report.close',
+        ({ on, how }) =>
+            how ? t('Closed a report about {how}', { how }) : t('Closed {on}', { on }),
+    ],
+    [
+        'report.delete',
+        ({ on, how }) =>
+            how
+                ? t('Closed a report after deleting {how}', { how })
+                : t('Deleted the message in {on}', { on }),
+    ],
     ['message.delete', ({ on, how }) => t('Deleted a message by {on} in {how}', { on, how })],
     ['chat.owner', ({ on, how }) => t('Transferred ownership of {on} {how}', { on, how })],
     ['chat.private', ({ on }) => t('Made {on} private', { on })],
@@ -124,15 +136,17 @@ const WORDS = new Map([
     ['ldap.unlink', ({ on }) => t('Unlinked {on} from the company directory', { on })],
     ['ldap.sync', () => t('Synced the accounts with the company directory')],
     ['user.sync', ({ on }) => t('Updated the profile of {on} from the company directory', { on })],
-    ['user.erase', ({ on }) => t('Erased {on}', { on })],
+    [
+        'user.erase',
+        ({ on, how }) => (how ? t('Finished erasing {on}', { on }) : t('Erased {on}', { on })),
+    ],
     ['trace', ({ on }) => t('Traced requests from {on}', { on })],
     ['import', ({ how }) => t('Imported an archive of {how}', { how })],
     ['org.keep', defaultRetentionText],
     ['chat.archive', ({ on }) => t('Archived {on}', { on })],
     ['chat.unarchive', ({ on }) => t('Unarchived {on}', { on })],
     ['chat.restore', ({ on }) => t('Restored {on} from a backup', { on })],
-    // A deleted channel has no title left to look up, so the entry has it.
-    ['chat.delete', ({ on, how }) => t('Deleted the channel {on}', { on: how || on })],
+    ['chat.delete', ({ on }) => t('Deleted the channel {on}', { on })],
     ['chat.undelete', ({ on }) => t('Brought back the channel {on}', { on })],
     ['stream.reset', ({ on }) => t('Changed a consumer of {on}', { on })],
     ['stream.read', ({ on }) => t('Read {on}', { on })],

@@ -22,7 +22,8 @@ const NAMESAKES_MAX = 5;
 const UTC_TIME = /(\d{4}-\d\d-\d\d) (\d\d:\d\d(?::\d\d)?) UTC/g;
 
 /** The user to whom it was done, if any. @param {Act} act */
-const targetUser = ({ what, on }) => (/^(user|bot|message|ldap)\./.test(what) ? on : undefined);
+const targetUser = ({ what, on }) =>
+    /^((user|bot|message|ldap)\.|trace$)/.test(what) ? on : undefined;
 
 /** An operator without a certificate is recorded as "operator". @param {string} [name] */
 const operatorText = (name = 'operator') =>
@@ -39,9 +40,16 @@ function titleOf({ inbox, titles }, c) {
     return titles.seen(c);
 }
 
-/** Replaces the UTC times and the ids in the server's text. @param {Client} client @param {string} text */
-function readable(client, text) {
-    if (/^[cd]\/\S+$/.test(text)) return placeName(client, text, titleOf(client, text));
+/** These entries have a public channel's title, which outlasts the channel. @param {Act} act */
+const recordedTitle = ({ what, how }) =>
+    /^chat\.(un)?(archive|delete)$/.test(what) ? how : undefined;
+
+/**
+ * Replaces the UTC times and the ids in the server's text.
+ * @param {Client} client @param {string} text @param {string} [title]
+ */
+function readable(client, text, title) {
+    if (/^[cd]\/\S+$/.test(text)) return placeName(client, text, title ?? titleOf(client, text));
     return text.replace(UTC_TIME, (all, day, time) => {
         const ms = Date.parse(`${day}T${time}Z`);
         return Number.isNaN(ms) ? all : dateAndTime(ms);
@@ -53,19 +61,25 @@ function row(client, act) {
     const { ts, by, operator, from, what, on = '', how = '', end } = act;
     /** @param {string} user */
     const nameOf = (user) => labeledName(client, user, distinctName(client, user));
-    const target = targetUser(act) ? nameOf(on) : readable(client, on);
+    const target = targetUser(act) ? nameOf(on) : readable(client, on, recordedTitle(act));
     const owner = what === 'chat.owner' && /^to (\S+)$/.exec(how)?.[1];
-    const details = owner ? `to ${nameOf(owner)}` : readable(client, how);
+    const [author, chat] = what.startsWith('report.') ? how.split(' ') : [];
+    const details = owner
+        ? `to ${nameOf(owner)}`
+        : chat
+          ? t('a message by {who} in {chat}', { who: nameOf(author), chat: readable(client, chat) })
+          : readable(client, how);
     const failure = end !== 'done' && (end ?? t('outcome unknown'));
-    return entry(
-        by ? portrait(client.people.face(by)) : glyph('code'),
-        named(actText(what, target, details), failure),
-        [
-            by ? html`<span title=${by}>${nameOf(by)}</span>` : operatorText(operator),
-            dateAndTime(ts),
-            from,
-        ],
-    );
+    // The sentences say that the action succeeded.
+    const text =
+        end && failure
+            ? t('Attempted {action}', { action: [what, target].filter(Boolean).join(': ') })
+            : actText(what, target, details);
+    return entry(by ? portrait(client.people.face(by)) : glyph('code'), named(text, failure), [
+        by ? html`<span title=${by}>${nameOf(by)}</span>` : operatorText(operator),
+        dateAndTime(ts),
+        from,
+    ]);
 }
 
 /** @param {App} app @returns {import('./console_parts.js').Screen} */

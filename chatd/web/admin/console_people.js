@@ -1,6 +1,7 @@
 /* console_people.js -- the table of members and guests, and what an administrator can do to them. */
 
 import { confirmDeactivation } from './console_deactivate.js';
+import { eraseDialog } from './console_erase.js';
 import { loginDialog, logOutDialog } from './console_identity.js';
 import { accessEnd, endDateField, endTime, form, showDialog } from './console_kit.js';
 import { chooseDialog, dateAndTime, emptyState, glyph } from './console_kit.js';
@@ -12,7 +13,7 @@ import { Totals } from './console_totals.js';
 
 /** @import { Account } from '../../js/users/admin.js' */
 /** @import { App } from '../app/app.js' */
-/** @typedef {{app: App, totals: Totals, selection: Selection}} People */
+/** @typedef {{app: App, totals: Totals, selection: Selection, erased: (user: Account) => void}} People */
 
 /** @param {People} people @param {Account} user @param {Account['rank']} rank */
 async function setRole({ app, totals, selection }, user, rank) {
@@ -81,8 +82,14 @@ function actionsFor(people, user) {
         const question = t('Give up your administrator role? You will lose access to this page.');
         return [role('member', t('Make member'), question)];
     }
-    if (!user.active)
-        return [{ label: t('Reactivate'), act: reactivate }, ...identityActions(app, user)];
+    if (!user.active) {
+        const erase = () => eraseDialog(client, user, () => people.erased(user));
+        return [
+            { label: t('Reactivate'), act: reactivate },
+            ...identityActions(app, user),
+            { label: t('Erase user'), act: erase, danger: true },
+        ];
+    }
     const promotion = t(
         'Make {who} an administrator? Only they or an operator of the server can undo this.',
         { who },
@@ -205,7 +212,12 @@ const table = (people, users) =>
 export function peopleScreen(app) {
     const { client } = app;
     const [totals, selection] = [new Totals(), new Selection(() => app.schedule())];
-    const people = { app, totals, selection };
+    /** @param {Account} user */
+    const erased = (user) => {
+        selection.set([user], false);
+        list.pager.reload();
+    };
+    const people = { app, totals, selection, erased };
     let filter = 'all';
     totals.load(app);
     const list = new List(app, async (q, from) => {

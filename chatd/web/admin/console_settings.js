@@ -1,6 +1,6 @@
 /* console_settings.js -- the settings of the organization, and its default retention. */
 
-import { busy, html, nothing, t, toast, confirmDialog } from './console_kit.js';
+import { busy, html, nothing, t, tn, toast, confirmDialog } from './console_kit.js';
 import {
     attempt,
     List,
@@ -12,6 +12,9 @@ import {
 } from './console_parts.js';
 
 /** @import { App } from '../app/app.js' */
+
+const BLOCKED_NAMES_MAX = 20;
+const BLOCKED_PAGES_MAX = 100;
 
 /** By the names of `admin.settings`: a label, an explanation, and the text of each value. */
 const settings = () => ({
@@ -110,6 +113,34 @@ async function setRetention(client, setting, days) {
     Object.assign(setting, { undo, stored, chosen: stored, choices: retentionChoices(days) });
 }
 
+/**
+ * Says whom a stricter second-factor policy would block, and returns whether to go on.
+ * @param {App['client']} client @param {Setting} setting
+ */
+async function confirmBlocked(client, { stored, chosen }) {
+    if (chosen === 'optional' || stored === 'everyone') return true;
+    const filter = chosen === 'admins' ? 'admins' : 'all';
+    /** @type {import('../../js/users/admin.js').Account[]} */
+    const blocked = [];
+    /** @type {string | undefined} */
+    let from;
+    for (let pages = 0; pages < BLOCKED_PAGES_MAX && (pages === 0 || from); pages++) {
+        const page = await client.admin.users({ filter, no_factor: true, limit: 100, from });
+        blocked.push(...page.users.filter(({ rank }) => stored !== 'admins' || rank !== 'admin'));
+        from = page.next;
+    }
+    if (blocked.length === 0 && !from) return true;
+    const names = blocked.slice(0, BLOCKED_NAMES_MAX).map(({ u, name }) => name ?? u);
+    if (from || blocked.length > names.length) names.push('\u2026');
+    const question = tn(
+        'This blocks {n} person until they set up or use two-factor authentication: {names}',
+        'This blocks {n} people until they set up or use two-factor authentication: {names}',
+        blocked.length,
+        { names: names.join(', ') },
+    );
+    return confirmDialog(question, t('Save'));
+}
+
 /** @param {App} app @param {Setting} setting */
 async function save({ client }, setting) {
     const { key, chosen } = setting;
@@ -120,7 +151,16 @@ async function save({ client }, setting) {
         if (days > 0 && !(await confirmDialog(question, t('Save')))) return;
         await setRetention(client, setting, days);
     } else {
-        await client.admin.set(key, chosen);
+        if (key === 'second_factor' && !(await confirmBlocked(client, setting))) return;
+        await client.admin.set(key, chosen).catch((refusal) => {
+            if (key !== 'second_factor' || !refusal.msg?.startsWith('this would block'))
+                throw refusal;
+            throw {
+                msg: t(
+                    'This would block you. First set up an authenticator app, or log in with a passkey.',
+                ),
+            };
+        });
     }
     setting.stored = chosen;
     toast(t('Saved.'));

@@ -75,10 +75,21 @@ class Desktop {
 
     /** @param {string} code */
     async awaitPhone(code) {
-        const phone = await poll(this.steps, 'qr/status', { code }, 'check');
+        const phone = await poll(this.steps, 'qr/status', { code }, 'check', 'canceled');
         // The user has left. If this request is lost, nobody approves the code, and it expires.
         if (!phone) await post('qr/answer', { code }).catch(() => {});
+        else if (phone.canceled) this.canceled();
         else this.confirm(code, phone);
+    }
+
+    canceled() {
+        this.start(t('The login was canceled on the phone.'));
+    }
+
+    /** The phone can cancel until it is logged in, which uses up the code. @param {string} code */
+    async awaitCancellation(code) {
+        if (await poll(this.steps, 'qr/status', { code }, 'canceled').catch(() => null))
+            this.canceled();
     }
 
     /** @param {string} code @param {{ua: string, check: string}} phone */
@@ -87,10 +98,15 @@ class Desktop {
         /** @param {object} fields @param {string} outcome */
         const answer = (fields, outcome) => () =>
             post('qr/answer', { code, ...fields }).then(
-                () => this.start(outcome),
-                (refusal) => {
+                () => {
+                    this.start(outcome);
+                    this.awaitCancellation(code);
+                },
+                async (refusal) => {
                     if (refusal.code !== 410) throw refusal;
-                    this.start(t('The QR code has expired.'));
+                    const status = await post('qr/status', { code }).catch(() => null);
+                    if (status?.canceled) this.canceled();
+                    else this.start(t('The QR code has expired.'));
                 },
             );
         const device = browserOf(ua) || t('Unknown browser');
@@ -102,6 +118,7 @@ class Desktop {
             ${steps.button(t('Approve'), answer({ check }, t('Approved. Continue on your phone.')), 'primary')}
             ${steps.button(t('Deny'), answer({}, t('The login was denied.')))}
         `);
+        this.awaitCancellation(code);
     }
 }
 

@@ -27,7 +27,13 @@ class Phone {
     }
 
     get cancel() {
-        return this.steps.button(t('Cancel'), () => this.done(null));
+        return this.steps.button(t('Cancel'), () => this.giveUp());
+    }
+
+    giveUp() {
+        // If this request is lost, the code expires.
+        post('qr/login', { ...this.link, cancel: true }).catch(() => {});
+        this.done(null);
     }
 
     /** @param {string} current - the name of another user who is logged in here, or '' */
@@ -57,7 +63,7 @@ class Phone {
                 this.failed(refusal); // The form for a second factor is of no further use.
             }
         };
-        return withSecondFactor(this.steps, request, () => this.done(null));
+        return withSecondFactor(this.steps, request, () => this.giveUp());
     }
 
     /** @param {string} check */

@@ -8,14 +8,14 @@ const POLL_MS = 1000;
 const POLLS_MAX = 150; // A little longer than the server lets a step last.
 
 /**
- * Repeats a request until its response has `field`, and returns that response. Returns null once the
+ * Repeats a request until its response has one of `wanted`, and returns that response. Returns null once the
  * current step is no longer on the screen. Throws a refusal, unless it is temporary.
  * @param {import('./steps.js').Steps} steps
  * @param {string} path
  * @param {object} fields
- * @param {string} field
+ * @param {...string} wanted
  */
-export async function poll(steps, path, fields, field) {
+export async function poll(steps, path, fields, ...wanted) {
     const shown = steps.count;
     let last = { code: 410 };
     for (let i = 0; i < POLLS_MAX; i++) {
@@ -25,7 +25,7 @@ export async function poll(steps, path, fields, field) {
             if (refusal.code !== undefined && !refusal.retry) throw refusal;
             last = refusal;
         });
-        if (reply?.[field]) return reply;
+        if (wanted.some((field) => reply?.[field])) return reply;
     }
     throw last;
 }

@@ -8,6 +8,7 @@ export default {
     '6-digit code': 'رمز من 6 أرقام',
     '[no text]': '[بلا نص]',
     'A bot reads and sends messages through the API.': 'يقرأ البوت الرسائل ويرسلها عبر واجهة API.',
+    'a message by {who} in {chat}': 'رسالة من {who} في {chat}',
     'A message from before you joined': 'رسالة سابقة لانضمامك',
     'A new device ({name}) can now read your encrypted chats.':
         'أصبح بإمكان جهاز جديد ({name}) قراءة محادثاتك المشفّرة.',
@@ -175,6 +176,8 @@ export default {
     'Last day of access (optional)': 'آخر يوم للوصول (اختياري)',
     'Later': 'لاحقًا',
     'Leave unencrypted': 'ترك دون تشفير',
+    'Legal holds, backups and exports keep their copies.':
+        'تبقى النسخ الموجودة في الحجز القانوني والنسخ الاحتياطية والبيانات المصدّرة.',
     'Lifted the legal hold on {on}': 'رفع الحجز القانوني عن {on}',
     'Log in with your company login to link it to your account.':
         'سجّل الدخول بحساب الشركة لربطه بحسابك.',
@@ -300,6 +303,7 @@ export default {
         'اطلب من {name} فتح Parley وقبول طلبك. يجب أن تكونا معًا أو في مكالمة يتعرّف فيها كل منكما على الآخر.',
     'Attach files': 'إرفاق ملفات',
     'Attachments': 'المرفقات',
+    'Attempted {action}': 'حاول تنفيذ {action}',
     'Audit events': 'أحداث التدقيق',
     'Audit log': 'سجل التدقيق',
     'Automatic': 'تلقائي',
@@ -418,6 +422,8 @@ export default {
     'Close the current dialog or panel, or mark the chat as read':
         'إغلاق النافذة أو اللوحة، أو تحديد المحادثة كمقروءة',
     'Close the report about {who}': 'إغلاق البلاغ عن {who}',
+    'Closed a report about {how}': 'أغلق بلاغًا عن {how}',
+    'Closed a report after deleting {how}': 'أغلق بلاغًا بعد حذف {how}',
     'Closed {on}': 'أغلق {on}',
     'Code': 'شيفرة برمجية',
     'Code block': 'كتلة شيفرة برمجية',
@@ -589,9 +595,14 @@ export default {
         'أدخل مفتاح الاسترداد الذي حفظته عند إعداد المحادثات المشفّرة.',
     'Enter your email address, or a username that does not mix alphabets.':
         'أدخل بريدك الإلكتروني، أو اسم مستخدم لا يخلط بين أبجديات مختلفة.',
+    'Enter your password to continue.': 'أدخل كلمة مرورك للمتابعة.',
     'Enter your recovery key to confirm that you have saved it.':
         'أدخل مفتاح الاسترداد لتأكيد أنك حفظته.',
+    'Erase permanently': 'المحو نهائيًا',
+    'Erase user': 'محو المستخدم',
     'Erased {on}': 'محا بيانات {on} نهائيًا',
+    'Erasing starts in about a minute. The audit log shows when it has finished.':
+        'يبدأ المحو بعد دقيقة تقريبًا. يعرض سجل التدقيق وقت اكتماله.',
     'Error': 'خطأ',
     'Every day': 'كل يوم',
     'Every month': 'كل شهر',
@@ -615,6 +626,7 @@ export default {
     '{files} (only on this device)': '{files} (على هذا الجهاز فقط)',
     'Filter': 'تصفية',
     'Finalized an upgrade': 'أتمّ ترقية',
+    'Finished erasing {on}': 'أكمل محو بيانات {on}',
     'Finishing…': 'جارٍ الإنهاء…',
     'Flags': 'أعلام',
     'Follow this thread': 'متابعة سلسلة الردود',
@@ -1383,6 +1395,7 @@ export default {
     'Made {on} private': 'جعل {on} خاصة',
     'Removed {on} from {how}': 'أزال {on} من {how}',
     'Removed {on} from the cluster': 'أزال {on} من العنقود',
+    'Removed the command /{how} from {on}': 'أزال الأمر /{how} من {on}',
     'Removed their authenticator app': 'أزال تطبيق المصادقة الخاص به',
     'Rename': 'إعادة التسمية',
     'Repeat': 'التكرار',
@@ -1592,6 +1605,7 @@ export default {
         'يمكن استخدام الرابط مرة واحدة، وهو صالح حتى {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'الرابط الذي فتحته غير صالح. اطلب رابطًا جديدًا.',
+    'The login was canceled on the phone.': 'أُلغي تسجيل الدخول على الهاتف.',
     'The login was denied.': 'تم رفض تسجيل الدخول.',
     'The meeting is on another service, without the end-to-end encryption of this chat.':
         'يُعقد الاجتماع على خدمة أخرى، خارج نطاق التشفير التام بين الطرفين لهذه المحادثة.',
@@ -1645,6 +1659,14 @@ export default {
     'They do not match': 'غير متطابقة',
     'They match': 'متطابقة',
     'This account has been deactivated.': 'تم تعطيل هذا الحساب.',
+    'This blocks {n} people until they set up or use two-factor authentication: {names}': {
+        zero: 'يحظر هذا {n} شخص إلى حين إعداد المصادقة الثنائية أو استخدامها: {names}',
+        one: 'يحظر هذا شخصًا واحدًا إلى حين إعداد المصادقة الثنائية أو استخدامها: {names}',
+        two: 'يحظر هذا شخصين إلى حين إعداد المصادقة الثنائية أو استخدامها: {names}',
+        few: 'يحظر هذا {n} أشخاص إلى حين إعداد المصادقة الثنائية أو استخدامها: {names}',
+        many: 'يحظر هذا {n} شخصًا إلى حين إعداد المصادقة الثنائية أو استخدامها: {names}',
+        other: 'يحظر هذا {n} شخص إلى حين إعداد المصادقة الثنائية أو استخدامها: {names}',
+    },
     'This browser': 'هذا المتصفح',
     'This browser cannot play this file.': 'لا يستطيع هذا المتصفح تشغيل هذا الملف.',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
@@ -1733,6 +1755,8 @@ export default {
         'لا يستطيع مفتاح المرور هذا أو المتصفح حماية مفاتيح التشفير. استخدم مفتاح استرداد بدلًا منه.',
     'This password is too easy to guess. Choose another one.':
         'كلمة المرور هذه سهلة التخمين. اختر كلمة أخرى.',
+    'This permanently erases the messages, files and account of {who}. It cannot be undone.':
+        'يمحو هذا رسائل {who} وملفاته وحسابه نهائيًا. لا يمكن التراجع عن ذلك.',
     'This QR code was denied, has expired or was already used. Scan a new one.':
         'رُفض رمز QR هذا أو انتهت صلاحيته أو استُخدم من قبل. امسح رمزًا جديدًا.',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
@@ -1746,6 +1770,8 @@ export default {
     'This user group was deleted, or you cannot see it.':
         'حُذفت مجموعة المستخدمين هذه، أو لا يمكنك رؤيتها.',
     'This will log you out of other browsers.': 'سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى.',
+    'This would block you. First set up an authenticator app, or log in with a passkey.':
+        'سيؤدي هذا إلى حظرك. أعدّ تطبيق مصادقة أولًا، أو سجّل الدخول بمفتاح مرور.',
     'Thread': 'سلسلة الردود',
     '{time} local time': '{time} بالتوقيت المحلي',
     '{time}, by {who}': '{time}، بواسطة {who}',
@@ -1755,6 +1781,7 @@ export default {
     'To (one or more people)': 'إلى (شخص أو أكثر)',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
         'لتأكيد هويتك سجّل الدخول من جديد ثم كرّر ذلك خلال 10 دقائق.',
+    'To confirm, type {name}': 'للتأكيد، اكتب {name}',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'للمتابعة، افتح رابط تسجيل دخول جديدًا أو الصقه هنا. لا تزال رسائلك غير المرسلة محفوظة في هذا المتصفح.',
     'to {group}': 'إلى {group}',
@@ -1951,6 +1978,7 @@ export default {
     'Added the emoji {how}': 'أضاف الرمز التعبيري {how}',
     'Removed the emoji {how}': 'أزال الرمز التعبيري {how}',
     'Removed the server settings: {how}': 'أزال إعدادات الخادم: {how}',
+    'Removed the webhook {how} from {on}': 'أزال خطاف الويب {how} من {on}',
     'Deleted the user group {how}': 'حذف مجموعة المستخدمين {how}',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'الأشخاص الذين يجدهم العضو في الدليل والبحث ويمكنه فتح ملفاتهم الشخصية.',

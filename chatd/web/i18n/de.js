@@ -9,6 +9,7 @@ export default {
     '[no text]': '[kein Text]',
     'A bot reads and sends messages through the API.':
         'Ein Bot liest und sendet Nachrichten über die API.',
+    'a message by {who} in {chat}': 'eine Nachricht von {who} in {chat}',
     'A message from before you joined': 'Eine Nachricht aus der Zeit vor deinem Beitritt',
     'A new device ({name}) can now read your encrypted chats.':
         'Ein neues Gerät ({name}) kann jetzt deine verschlüsselten Chats lesen.',
@@ -181,6 +182,8 @@ export default {
     'Last day of access (optional)': 'Letzter Tag mit Zugriff (optional)',
     'Later': 'Später',
     'Leave unencrypted': 'Unverschlüsselt lassen',
+    'Legal holds, backups and exports keep their copies.':
+        'Kopien in Legal Holds, Backups und Exporten bleiben erhalten.',
     'Lifted the legal hold on {on}': 'Hat den Legal Hold für {on} aufgehoben',
     'Log in with your company login to link it to your account.':
         'Melde dich mit deiner Firmenanmeldung an, um sie mit deinem Konto zu verknüpfen.',
@@ -320,6 +323,7 @@ export default {
         'Bitte {name}, Parley zu öffnen und deine Anfrage zu akzeptieren. Ihr müsst am selben Ort sein oder in einem Anruf, in dem ihr euch erkennt.',
     'Attach files': 'Dateien anhängen',
     'Attachments': 'Anhänge',
+    'Attempted {action}': 'Versuch: {action}',
     'Audit events': 'Audit-Ereignisse',
     'Audit log': 'Audit-Log',
     'Automatic': 'Automatisch',
@@ -443,6 +447,8 @@ export default {
     'Close the current dialog or panel, or mark the chat as read':
         'Dialog oder Bereich schließen oder den Chat als gelesen markieren',
     'Close the report about {who}': 'Meldung über {who} schließen',
+    'Closed a report about {how}': 'Hat eine Meldung geschlossen: {how}',
+    'Closed a report after deleting {how}': 'Hat eine Meldung geschlossen und {how} gelöscht',
     'Closed {on}': 'Hat {on} geschlossen',
     'Code': 'Code',
     'Code block': 'Codeblock',
@@ -620,9 +626,14 @@ export default {
         'Gib den Wiederherstellungsschlüssel ein, den du beim Einrichten verschlüsselter Chats gespeichert hast.',
     'Enter your email address, or a username that does not mix alphabets.':
         'Gib deine E-Mail-Adresse oder einen Benutzernamen ein, der keine Alphabete mischt.',
+    'Enter your password to continue.': 'Gib dein Passwort ein, um fortzufahren.',
     'Enter your recovery key to confirm that you have saved it.':
         'Gib deinen Wiederherstellungsschlüssel ein, um zu bestätigen, dass du ihn gespeichert hast.',
+    'Erase permanently': 'Endgültig löschen',
+    'Erase user': 'Person endgültig löschen',
     'Erased {on}': 'Hat {on} endgültig gelöscht',
+    'Erasing starts in about a minute. The audit log shows when it has finished.':
+        'Das Löschen beginnt in etwa einer Minute. Das Audit-Log zeigt, wann es abgeschlossen ist.',
     'Error': 'Fehler',
     'Every day': 'Jeden Tag',
     'Every month': 'Jeden Monat',
@@ -646,6 +657,7 @@ export default {
     '{files} (only on this device)': '{files} (nur auf diesem Gerät)',
     'Filter': 'Filter',
     'Finalized an upgrade': 'Hat ein Upgrade abgeschlossen',
+    'Finished erasing {on}': 'Hat das Löschen von {on} abgeschlossen',
     'Finishing…': 'Wird abgeschlossen…',
     'Flags': 'Flaggen',
     'Follow this thread': 'Diesem Thread folgen',
@@ -1300,6 +1312,7 @@ export default {
     'Made {on} private': 'Hat {on} privat gemacht',
     'Removed {on} from {how}': 'Hat {on} aus {how} entfernt',
     'Removed {on} from the cluster': 'Hat {on} aus dem Cluster entfernt',
+    'Removed the command /{how} from {on}': 'Hat den Befehl /{how} aus {on} entfernt',
     'Removed their authenticator app': 'Hat die eigene Authentifizierungs-App entfernt',
     'Rename': 'Umbenennen',
     'Repeat': 'Wiederholen',
@@ -1517,6 +1530,7 @@ export default {
         'Der Link kann einmal verwendet werden und ist bis {time} gültig.',
     'The link you opened is invalid. Ask for a new one.':
         'Der geöffnete Link ist ungültig. Bitte um einen neuen.',
+    'The login was canceled on the phone.': 'Die Anmeldung wurde auf dem Handy abgebrochen.',
     'The login was denied.': 'Die Anmeldung wurde abgelehnt.',
     'The meeting is on another service, without the end-to-end encryption of this chat.':
         'Das Meeting findet bei einem anderen Dienst statt, außerhalb der Ende-zu-Ende-Verschlüsselung dieses Chats.',
@@ -1573,6 +1587,10 @@ export default {
     'They do not match': 'Sie stimmen nicht überein',
     'They match': 'Sie stimmen überein',
     'This account has been deactivated.': 'Dieses Konto wurde deaktiviert.',
+    'This blocks {n} people until they set up or use two-factor authentication: {names}': {
+        one: 'Dadurch wird {n} Person blockiert, bis sie die Zwei-Faktor-Authentifizierung einrichtet oder nutzt: {names}',
+        other: 'Dadurch werden {n} Personen blockiert, bis sie die Zwei-Faktor-Authentifizierung einrichten oder nutzen: {names}',
+    },
     'This browser': 'Dieser Browser',
     'This browser cannot play this file.': 'Dieser Browser kann diese Datei nicht abspielen.',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
@@ -1670,6 +1688,8 @@ export default {
         'Dieser Passkey oder Browser kann keine Schlüssel schützen. Verwende stattdessen einen Wiederherstellungsschlüssel.',
     'This password is too easy to guess. Choose another one.':
         'Dieses Passwort ist zu leicht zu erraten. Wähle ein anderes.',
+    'This permanently erases the messages, files and account of {who}. It cannot be undone.':
+        'Dadurch werden die Nachrichten, die Dateien und das Konto von {who} endgültig gelöscht. Das lässt sich nicht rückgängig machen.',
     'This QR code was denied, has expired or was already used. Scan a new one.':
         'Dieser QR-Code wurde abgelehnt, ist abgelaufen oder wurde schon verwendet. Scanne einen neuen.',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
@@ -1683,6 +1703,8 @@ export default {
     'This user group was deleted, or you cannot see it.':
         'Diese Benutzergruppe wurde gelöscht oder ist für dich nicht sichtbar.',
     'This will log you out of other browsers.': 'Dadurch wirst du in anderen Browsern abgemeldet.',
+    'This would block you. First set up an authenticator app, or log in with a passkey.':
+        'Damit würdest du dich selbst aussperren. Richte zuerst eine Authenticator-App ein oder melde dich mit einem Passkey an.',
     'Thread': 'Thread',
     '{time} local time': '{time} Ortszeit',
     '{time}, by {who}': '{time}, von {who}',
@@ -1692,6 +1714,7 @@ export default {
     'To (one or more people)': 'An (eine oder mehrere Personen)',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
         'Melde dich zur Bestätigung neu an und wiederhole dies innerhalb von 10 Minuten.',
+    'To confirm, type {name}': 'Gib zur Bestätigung {name} ein',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'Öffne einen neuen Anmeldelink oder füge ihn hier ein, um fortzufahren. Deine nicht gesendeten Nachrichten sind weiterhin in diesem Browser gespeichert.',
     'to {group}': 'zu {group}',
@@ -1885,6 +1908,7 @@ export default {
     'Added the emoji {how}': 'Hat das Emoji {how} hinzugefügt',
     'Removed the emoji {how}': 'Hat das Emoji {how} entfernt',
     'Removed the server settings: {how}': 'Hat Servereinstellungen entfernt: {how}',
+    'Removed the webhook {how} from {on}': 'Hat den Webhook {how} aus {on} entfernt',
     'Deleted the user group {how}': 'Hat die Benutzergruppe {how} gelöscht',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'Welche Personen ein Mitglied im Verzeichnis und in der Suche findet und wessen Profile es öffnen kann.',

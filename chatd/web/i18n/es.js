@@ -9,6 +9,7 @@ export default {
     '[no text]': '[sin texto]',
     'A bot reads and sends messages through the API.':
         'Un bot lee y envía mensajes a través de la API.',
+    'a message by {who} in {chat}': 'un mensaje de {who} en {chat}',
     'A message from before you joined': 'Un mensaje anterior a tu llegada',
     'A new device ({name}) can now read your encrypted chats.':
         'Un dispositivo nuevo ({name}) ya puede leer tus chats cifrados.',
@@ -179,6 +180,8 @@ export default {
     'Last day of access (optional)': 'Último día de acceso (opcional)',
     'Later': 'Más tarde',
     'Leave unencrypted': 'Dejar sin cifrar',
+    'Legal holds, backups and exports keep their copies.':
+        'Las retenciones legales, las copias de seguridad y las exportaciones conservan sus copias.',
     'Lifted the legal hold on {on}': 'Levantó la retención legal de {on}',
     'Log in with your company login to link it to your account.':
         'Inicia sesión con tus datos de la empresa para vincularlos a tu cuenta.',
@@ -312,6 +315,7 @@ export default {
         'Pide a {name} que abra Parley y acepte tu solicitud. Hazlo en persona o en una llamada en la que ambas partes se reconozcan.',
     'Attach files': 'Adjuntar archivos',
     'Attachments': 'Archivos adjuntos',
+    'Attempted {action}': 'Intentó {action}',
     'Audit events': 'Eventos de auditoría',
     'Audit log': 'Registro de auditoría',
     'Automatic': 'Automático',
@@ -433,6 +437,8 @@ export default {
     'Close the current dialog or panel, or mark the chat as read':
         'Cerrar el diálogo o el panel, o marcar el chat como leído',
     'Close the report about {who}': 'Cerrar la denuncia sobre {who}',
+    'Closed a report about {how}': 'Cerró una denuncia sobre {how}',
+    'Closed a report after deleting {how}': 'Cerró una denuncia tras eliminar {how}',
     'Closed {on}': 'Cerró {on}',
     'Code': 'Código',
     'Code block': 'Bloque de código',
@@ -609,9 +615,14 @@ export default {
         'Introduce la clave de recuperación que guardaste al configurar los chats cifrados.',
     'Enter your email address, or a username that does not mix alphabets.':
         'Introduce tu dirección de correo o un nombre de usuario que no mezcle alfabetos.',
+    'Enter your password to continue.': 'Escribe tu contraseña para continuar.',
     'Enter your recovery key to confirm that you have saved it.':
         'Introduce tu clave de recuperación para confirmar que la has guardado.',
+    'Erase permanently': 'Borrar para siempre',
+    'Erase user': 'Borrar usuario',
     'Erased {on}': 'Eliminó definitivamente a {on}',
+    'Erasing starts in about a minute. The audit log shows when it has finished.':
+        'El borrado empieza en un minuto aproximadamente. El registro de auditoría indica cuándo ha terminado.',
     'Error': 'Error',
     'Every day': 'Cada día',
     'Every month': 'Cada mes',
@@ -635,6 +646,7 @@ export default {
     '{files} (only on this device)': '{files} (solo en este dispositivo)',
     'Filter': 'Filtro',
     'Finalized an upgrade': 'Finalizó una actualización',
+    'Finished erasing {on}': 'Terminó de borrar a {on}',
     'Finishing…': 'Terminando…',
     'Flags': 'Banderas',
     'Follow this thread': 'Seguir este hilo',
@@ -1283,6 +1295,7 @@ export default {
     'Made {on} private': 'Hizo privado {on}',
     'Removed {on} from {how}': 'Quitó a {on} de {how}',
     'Removed {on} from the cluster': 'Quitó {on} del clúster',
+    'Removed the command /{how} from {on}': 'Quitó el comando /{how} de {on}',
     'Removed their authenticator app': 'Quitó su aplicación de autenticación',
     'Rename': 'Cambiar nombre',
     'Repeat': 'Repetir',
@@ -1499,6 +1512,7 @@ export default {
         'El enlace solo se puede usar una vez y es válido hasta {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'El enlace que abriste no es válido. Pide uno nuevo.',
+    'The login was canceled on the phone.': 'El inicio de sesión se canceló en el teléfono.',
     'The login was denied.': 'Se denegó el inicio de sesión.',
     'The meeting is on another service, without the end-to-end encryption of this chat.':
         'La reunión es en otro servicio, fuera del cifrado de extremo a extremo de este chat.',
@@ -1554,6 +1568,10 @@ export default {
     'They do not match': 'No coinciden',
     'They match': 'Coinciden',
     'This account has been deactivated.': 'Esta cuenta se ha desactivado.',
+    'This blocks {n} people until they set up or use two-factor authentication: {names}': {
+        one: 'Esto bloquea a {n} persona hasta que configure o use la autenticación de dos factores: {names}',
+        other: 'Esto bloquea a {n} personas hasta que configuren o usen la autenticación de dos factores: {names}',
+    },
     'This browser': 'Este navegador',
     'This browser cannot play this file.': 'Este navegador no puede reproducir este archivo.',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
@@ -1646,6 +1664,8 @@ export default {
         'Esta llave de acceso o este navegador no puede proteger claves de cifrado. Usa una clave de recuperación.',
     'This password is too easy to guess. Choose another one.':
         'Esta contraseña es demasiado fácil de adivinar. Elige otra.',
+    'This permanently erases the messages, files and account of {who}. It cannot be undone.':
+        'Esto borra para siempre los mensajes, los archivos y la cuenta de {who}. No se puede deshacer.',
     'This QR code was denied, has expired or was already used. Scan a new one.':
         'Este código QR se denegó, ha caducado o ya se usó. Escanea uno nuevo.',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
@@ -1659,6 +1679,8 @@ export default {
     'This user group was deleted, or you cannot see it.':
         'Este grupo de usuarios se eliminó o no puedes verlo.',
     'This will log you out of other browsers.': 'Se cerrará la sesión en los demás navegadores.',
+    'This would block you. First set up an authenticator app, or log in with a passkey.':
+        'Esto te bloquearía. Configura primero una app de autenticación o inicia sesión con una llave de acceso.',
     'Thread': 'Hilo',
     '{time} local time': '{time}, hora local',
     '{time}, by {who}': '{time}, por {who}',
@@ -1668,6 +1690,7 @@ export default {
     'To (one or more people)': 'Para (una o varias personas)',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
         'Para confirmar que eres tú, vuelve a iniciar sesión y repite este paso en un plazo de 10 minutos.',
+    'To confirm, type {name}': 'Para confirmar, escribe {name}',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'Para continuar, abre un nuevo enlace de inicio de sesión o pégalo aquí. Tus mensajes sin enviar siguen guardados en este navegador.',
     'to {group}': 'a {group}',
@@ -1859,6 +1882,7 @@ export default {
     'Added the emoji {how}': 'Añadió el emoji {how}',
     'Removed the emoji {how}': 'Quitó el emoji {how}',
     'Removed the server settings: {how}': 'Eliminó los ajustes del servidor: {how}',
+    'Removed the webhook {how} from {on}': 'Quitó el webhook {how} de {on}',
     'Deleted the user group {how}': 'Eliminó el grupo de usuarios {how}',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'A qué personas encuentra un miembro en el directorio y en la búsqueda, y qué perfiles puede abrir.',

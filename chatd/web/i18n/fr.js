@@ -10,6 +10,7 @@ export default {
     '[no text]': '[aucun texte]',
     'A bot reads and sends messages through the API.':
         'Un bot lit et envoie des messages via l’API.',
+    'a message by {who} in {chat}': 'un message de {who} dans {chat}',
     'A message from before you joined': 'Un message antérieur à votre arrivée',
     'A new device ({name}) can now read your encrypted chats.':
         'Un nouvel appareil ({name}) peut désormais lire vos conversations chiffrées.',
@@ -182,6 +183,8 @@ export default {
     'Last day of access (optional)': 'Dernier jour d’accès (facultatif)',
     'Later': 'Plus tard',
     'Leave unencrypted': 'Laisser non chiffrée',
+    'Legal holds, backups and exports keep their copies.':
+        'Les conservations légales, les sauvegardes et les exports gardent leurs copies.',
     'Lifted the legal hold on {on}': 'A levé la conservation légale de {on}',
     'Log in with your company login to link it to your account.':
         'Connectez-vous avec votre identifiant d’entreprise pour l’associer à votre compte.',
@@ -317,6 +320,7 @@ export default {
         'Demandez à {name} d’ouvrir Parley et d’accepter votre demande. Vous devez être ensemble, ou dans un appel où vous vous reconnaissez.',
     'Attach files': 'Joindre des fichiers',
     'Attachments': 'Pièces jointes',
+    'Attempted {action}': 'A tenté {action}',
     'Audit events': 'Événements d’audit',
     'Audit log': 'Journal d’audit',
     'Automatic': 'Automatique',
@@ -441,6 +445,8 @@ export default {
     'Close the current dialog or panel, or mark the chat as read':
         'Fermer la boîte de dialogue ou le panneau, ou marquer la conversation comme lue',
     'Close the report about {who}': 'Fermer le signalement concernant {who}',
+    'Closed a report about {how}': 'A clos un signalement concernant {how}',
+    'Closed a report after deleting {how}': 'A clos un signalement après avoir supprimé {how}',
     'Closed {on}': 'A fermé {on}',
     'Code': 'Code',
     'Code block': 'Bloc de code',
@@ -619,9 +625,14 @@ export default {
         'Saisissez la clé de récupération enregistrée lors de la configuration des conversations chiffrées.',
     'Enter your email address, or a username that does not mix alphabets.':
         'Saisissez votre adresse e-mail, ou un nom d’utilisateur qui ne mélange pas plusieurs alphabets.',
+    'Enter your password to continue.': 'Saisissez votre mot de passe pour continuer.',
     'Enter your recovery key to confirm that you have saved it.':
         'Saisissez votre clé de récupération pour confirmer que vous l’avez enregistrée.',
+    'Erase permanently': 'Effacer définitivement',
+    'Erase user': 'Effacer l’utilisateur',
     'Erased {on}': 'A supprimé définitivement {on}',
+    'Erasing starts in about a minute. The audit log shows when it has finished.':
+        'L’effacement commence dans une minute environ. Le journal d’audit indique quand il est terminé.',
     'Error': 'Erreur',
     'Every day': 'Tous les jours',
     'Every month': 'Tous les mois',
@@ -645,6 +656,7 @@ export default {
     '{files} (only on this device)': '{files} (uniquement sur cet appareil)',
     'Filter': 'Filtre',
     'Finalized an upgrade': 'A finalisé une mise à niveau',
+    'Finished erasing {on}': 'A terminé d’effacer {on}',
     'Finishing…': 'Finalisation…',
     'Flags': 'Drapeaux',
     'Follow this thread': 'Suivre ce fil de discussion',
@@ -1313,6 +1325,7 @@ export default {
     'Made {on} private': 'A rendu {on} privé',
     'Removed {on} from {how}': 'A retiré {on} de {how}',
     'Removed {on} from the cluster': 'A retiré {on} du cluster',
+    'Removed the command /{how} from {on}': 'A retiré la commande /{how} de {on}',
     'Removed their authenticator app': 'A supprimé son application d’authentification',
     'Rename': 'Renommer',
     'Repeat': 'Répéter',
@@ -1530,6 +1543,7 @@ export default {
         'Le lien ne peut être utilisé qu’une fois. Expiration\u00a0: {time}.',
     'The link you opened is invalid. Ask for a new one.':
         'Le lien que vous avez ouvert n’est pas valable. Demandez-en un nouveau.',
+    'The login was canceled on the phone.': 'La connexion a été annulée sur le téléphone.',
     'The login was denied.': 'La connexion a été refusée.',
     'The meeting is on another service, without the end-to-end encryption of this chat.':
         'La réunion a lieu sur un autre service, hors du chiffrement de bout en bout de cette conversation.',
@@ -1585,6 +1599,10 @@ export default {
     'They do not match': 'Ils sont différents',
     'They match': 'Ils sont identiques',
     'This account has been deactivated.': 'Ce compte a été désactivé.',
+    'This blocks {n} people until they set up or use two-factor authentication: {names}': {
+        one: '{n} personne sera bloquée jusqu’à ce qu’elle configure ou utilise l’authentification à deux facteurs\u00a0: {names}',
+        other: '{n} personnes seront bloquées jusqu’à ce qu’elles configurent ou utilisent l’authentification à deux facteurs\u00a0: {names}',
+    },
     'This browser': 'Ce navigateur',
     'This browser cannot play this file.': 'Ce navigateur ne peut pas lire ce fichier.',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
@@ -1681,6 +1699,8 @@ export default {
         'Cette clé d’accès ou ce navigateur ne peut pas protéger de clés de chiffrement. Utilisez plutôt une clé de récupération.',
     'This password is too easy to guess. Choose another one.':
         'Ce mot de passe est trop facile à deviner. Choisissez-en un autre.',
+    'This permanently erases the messages, files and account of {who}. It cannot be undone.':
+        'Les messages, les fichiers et le compte de {who} seront effacés définitivement. Cette action est irréversible.',
     'This QR code was denied, has expired or was already used. Scan a new one.':
         'Ce code QR a été refusé, a expiré ou a déjà servi. Scannez-en un nouveau.',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
@@ -1694,6 +1714,8 @@ export default {
     'This user group was deleted, or you cannot see it.':
         'Ce groupe d’utilisateurs a été supprimé, ou vous ne pouvez pas le voir.',
     'This will log you out of other browsers.': 'Les autres navigateurs seront déconnectés.',
+    'This would block you. First set up an authenticator app, or log in with a passkey.':
+        'Cela vous bloquerait. Configurez d’abord une application d’authentification ou connectez-vous avec une clé d’accès.',
     'Thread': 'Fil de discussion',
     '{time} local time': '{time}, heure locale',
     '{time}, by {who}': '{time}, par {who}',
@@ -1703,6 +1725,7 @@ export default {
     'To (one or more people)': 'À (une ou plusieurs personnes)',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
         'Pour confirmer votre identité, reconnectez-vous, puis recommencez dans les 10 minutes.',
+    'To confirm, type {name}': 'Pour confirmer, saisissez {name}',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         'Pour continuer, ouvrez un nouveau lien de connexion ou collez-le ici. Vos messages non envoyés sont toujours enregistrés dans ce navigateur.',
     'to {group}': 'dans {group}',
@@ -1896,6 +1919,7 @@ export default {
     'Added the emoji {how}': 'A ajouté l’émoji {how}',
     'Removed the emoji {how}': 'A retiré l’émoji {how}',
     'Removed the server settings: {how}': 'A supprimé les paramètres du serveur\u00a0: {how}',
+    'Removed the webhook {how} from {on}': 'A retiré le webhook {how} de {on}',
     'Deleted the user group {how}': 'A supprimé le groupe d’utilisateurs {how}',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'Les personnes qu’un membre trouve dans l’annuaire et la recherche, et dont il peut ouvrir le profil.',

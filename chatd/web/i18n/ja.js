@@ -10,6 +10,7 @@ export default {
     '[no text]': '[テキストなし]',
     'A bot reads and sends messages through the API.':
         'ボットはAPIを通じてメッセージを読み取り、送信します。',
+    'a message by {who} in {chat}': '{chat}の{who}のメッセージ',
     'A message from before you joined': '参加前のメッセージ',
     'A new device ({name}) can now read your encrypted chats.':
         '新しいデバイス（{name}）で暗号化チャットを読めるようになりました。',
@@ -178,6 +179,8 @@ export default {
     'Last day of access (optional)': 'アクセス最終日（任意）',
     'Later': '後で',
     'Leave unencrypted': '暗号化しない',
+    'Legal holds, backups and exports keep their copies.':
+        'リーガルホールド、バックアップ、エクスポートのコピーは残ります。',
     'Lifted the legal hold on {on}': '{on}のリーガルホールドを解除しました',
     'Log in with your company login to link it to your account.':
         '会社のログインでログインして、アカウントにリンクしてください。',
@@ -313,6 +316,7 @@ export default {
         '{name}さんにParleyを開いてリクエストを承認してもらってください。対面か、相手が本人だとわかる通話中に行ってください。',
     'Attach files': 'ファイルを添付',
     'Attachments': '添付ファイル',
+    'Attempted {action}': '{action}を試みました',
     'Audit events': '監査イベント',
     'Audit log': '監査ログ',
     'Automatic': '自動',
@@ -432,6 +436,8 @@ export default {
     'Close the current dialog or panel, or mark the chat as read':
         'ダイアログやパネルを閉じる、またはチャットを既読にする',
     'Close the report about {who}': '{who}さんに関する報告を閉じる',
+    'Closed a report about {how}': '{how}についての報告を閉じました',
+    'Closed a report after deleting {how}': '{how}を削除して報告を閉じました',
     'Closed {on}': '{on}を閉じました',
     'Code': 'コード',
     'Code block': 'コードブロック',
@@ -609,9 +615,14 @@ export default {
         '暗号化チャットの設定時に保存した復元キーを入力してください。',
     'Enter your email address, or a username that does not mix alphabets.':
         'メールアドレス、または異なる文字体系が混在しないユーザー名を入力してください。',
+    'Enter your password to continue.': '続けるにはパスワードを入力してください。',
     'Enter your recovery key to confirm that you have saved it.':
         '保存できたことを確認するため、復元キーを入力してください。',
+    'Erase permanently': '完全に消去',
+    'Erase user': 'ユーザーを消去',
     'Erased {on}': '{on}を完全に消去しました',
+    'Erasing starts in about a minute. The audit log shows when it has finished.':
+        '消去は約1分後に始まります。完了すると監査ログに表示されます。',
     'Error': 'エラー',
     'Every day': '毎日',
     'Every month': '毎月',
@@ -635,6 +646,7 @@ export default {
     '{files} (only on this device)': '{files}（このデバイスのみ）',
     'Filter': 'フィルター',
     'Finalized an upgrade': 'アップグレードを確定しました',
+    'Finished erasing {on}': '{on}の消去を完了しました',
     'Finishing…': '完了処理中…',
     'Flags': '旗',
     'Follow this thread': 'このスレッドをフォロー',
@@ -1264,6 +1276,7 @@ export default {
     'Made {on} private': '{on}をプライベートにしました',
     'Removed {on} from {how}': '{on}を{how}から削除しました',
     'Removed {on} from the cluster': '{on}をクラスターから削除しました',
+    'Removed the command /{how} from {on}': '{on}からコマンド/{how}を削除しました',
     'Removed their authenticator app': '自分の認証アプリを削除しました',
     'Rename': '名前を変更',
     'Repeat': '繰り返し',
@@ -1477,6 +1490,7 @@ export default {
         'このリンクは1回だけ使えます。有効期限は{time}です。',
     'The link you opened is invalid. Ask for a new one.':
         '開いたリンクは無効です。新しいリンクを依頼してください。',
+    'The login was canceled on the phone.': 'スマートフォンでログインがキャンセルされました。',
     'The login was denied.': 'ログインを拒否しました。',
     'The meeting is on another service, without the end-to-end encryption of this chat.':
         'ミーティングは別のサービスで行われ、このチャットのエンドツーエンド暗号化の対象外です。',
@@ -1531,6 +1545,9 @@ export default {
     'They do not match': '一致しません',
     'They match': '一致します',
     'This account has been deactivated.': 'このアカウントは無効化されています。',
+    'This blocks {n} people until they set up or use two-factor authentication: {names}': {
+        other: '2要素認証を設定または使用するまで、{n}人がブロックされます：{names}',
+    },
     'This browser': 'このブラウザ',
     'This browser cannot play this file.': 'このブラウザではこのファイルを再生できません。',
     'This browser cannot store your encryption keys. Allow site data for Parley, leave private browsing or free up disk space, then reload the page.':
@@ -1623,6 +1640,8 @@ export default {
         'このパスキーまたはブラウザでは暗号鍵を保護できません。代わりに復元キーを使ってください。',
     'This password is too easy to guess. Choose another one.':
         'このパスワードは推測されやすいものです。別のものにしてください。',
+    'This permanently erases the messages, files and account of {who}. It cannot be undone.':
+        '{who}のメッセージ、ファイル、アカウントを完全に消去します。元に戻すことはできません。',
     'This QR code was denied, has expired or was already used. Scan a new one.':
         'このQRコードは拒否されたか、期限切れか、使用済みです。新しいコードをスキャンしてください。',
     'This recovery key is incorrect. Check it for typos, or use your newest key.':
@@ -1636,6 +1655,8 @@ export default {
     'This user group was deleted, or you cannot see it.':
         'このユーザーグループは削除されたか、表示する権限がありません。',
     'This will log you out of other browsers.': 'ほかのブラウザからはログアウトされます。',
+    'This would block you. First set up an authenticator app, or log in with a passkey.':
+        'この設定ではあなた自身がブロックされます。先に認証アプリを設定するか、パスキーでログインしてください。',
     'Thread': 'スレッド',
     '{time} local time': '現地時間{time}',
     '{time}, by {who}': '{time}、報告者：{who}',
@@ -1645,6 +1666,7 @@ export default {
     'To (one or more people)': '宛先（複数可）',
     'To confirm that it is you, log in again, then repeat this within 10 minutes.':
         '本人確認のため、ログインし直してから10分以内にもう一度実行してください。',
+    'To confirm, type {name}': '確認のため「{name}」と入力してください',
     'To continue, open a new login link or paste it here. Your unsent messages are still saved in this browser.':
         '続けるには、新しいログインリンクを開くか、ここに貼り付けてください。未送信のメッセージはこのブラウザに保存されています。',
     'to {group}': '招待先：{group}',
@@ -1836,6 +1858,7 @@ export default {
     'Added the emoji {how}': '絵文字{how}を追加しました',
     'Removed the emoji {how}': '絵文字{how}を削除しました',
     'Removed the server settings: {how}': 'サーバー設定を削除しました: {how}',
+    'Removed the webhook {how} from {on}': '{on}からWebhook {how}を削除しました',
     'Deleted the user group {how}': 'ユーザーグループ{how}を削除しました',
     'Which people a member finds in the directory and in search, and whose profiles they can open.':
         'メンバーがディレクトリや検索で見つけたり、プロフィールを開いたりできる相手の範囲です。',

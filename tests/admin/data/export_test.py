@@ -61,7 +61,7 @@ class Export(unittest.TestCase):
         self.assertTrue(all(file.read_bytes() == CONTENT for file in files))
         self.assertEqual(files[2].suffix, ".pdf")
         self.assertEqual(out.stat().st_mode & 0o077, 0)
-        self.assertIn(f"exported {self.group}", helper("audit"))
+        self.assertRegex(helper("audit"), rf"exported #.* \({self.group}\)")
 
     def test_pages_show_text_as_text_and_lead_to_what_is_there(self):
         out = WORK / "all"

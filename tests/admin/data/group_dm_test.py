@@ -99,7 +99,7 @@ class Channels(unittest.TestCase):
         ann, outsider = people(2)
         chat = channel(ann, "kept")
         parley("chat", "owner", chat, outsider.id, code=1)
-        self.assertIn(f"attempted chat.owner on {chat} (to {outsider.id})", parley("audit", "--user", chat))
+        self.assertRegex(parley("audit", "--user", chat), rf"attempted chat.owner on .*{chat}\)? \(to {outsider.id}\)")
 
     def test_an_erased_user_becomes_neither_member_nor_owner(self):
         ann, zoe = people(2)

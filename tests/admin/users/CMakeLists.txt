@@ -1,2 +1,2 @@
-kit_tests(directory_scale_test key_rotation_test webhook_test)
+kit_tests(audit_paths_test directory_scale_test key_rotation_test webhook_test)
 kit_test(directory_scale_soak soak directory_scale_test)

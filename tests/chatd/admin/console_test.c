@@ -272,7 +272,7 @@ Test(console, settings_retention_and_reports_are_limited_in_scope)
         seq = (int)json_integer_value(got("s"));
         OK(pairs[i][1], "send", "{'c':'%s','key':'d%u','k':'del','re':%d}", open, i, seq);
     }
-    expect_audit("'action':'message'", "on", "bob ");
+    expect_audit("'action':'message'", "on", "bob bob "); /* The other is from the report. */
 }
 
 static void expect_integrations(const char *kind, const char *field, const char *expected)

@@ -305,6 +305,13 @@ static void use_spare_group(json_t *args)
     json_decref(made);
 }
 
+static void add_leaver(void)
+{
+    put_attribute(&cluster, "u/leaver",
+                  (struct txn_set){.key = slice_str(USER_NAME), .value = slice_str("Leaver")});
+    json_decref(ask_ok(&alice, "user.deactivate", json_pack("{s:s}", "user", "leaver")));
+}
+
 static void create_namespace(void)
 {
     char *secret = namespace_token(&cluster, "create shop");
@@ -331,6 +338,7 @@ void run_examples(example_runner *run)
             put_attribute(
                 &cluster, "u/oscar",
                 (struct txn_set){.key = slice_str(USER_NAME), .value = slice_str("Oscar")});
+        if (strcmp(rows[i].name, "user.erase") == 0) add_leaver();
         json_t *args = fill(rows[i].example);
         if (strcmp(rows[i].name, "me.passkey.new") == 0) make_passkey(args);
         if (strcmp(rows[i].name, "report.delete") == 0) report_again(args);

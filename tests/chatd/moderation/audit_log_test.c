@@ -54,11 +54,10 @@ Test(audit_log, operator_actions_can_be_filtered)
 {
     char *out = NULL;
     parley("user role mallory admin");
-    parley("user mute mallory --hours 2");
+    parley("user deactivate mallory");
     expect_audit("--action user",
-                 "- user.role mallory admin done\n- user.silence mallory for 2 hours done\n");
-    expect_audit("--user Mallory --action user.silence",
-                 "- user.silence mallory for 2 hours done\n");
+                 "- user.role mallory admin done\n- user.deactivate mallory - done\n");
+    expect_audit("--user Mallory --action user.deactivate", "- user.deactivate mallory - done\n");
     expect_audit("--user zoe", "");
     expect_audit("--action user.role", "- user.role mallory admin done\n");
     expect_audit("--action use", "");
@@ -101,23 +100,24 @@ Test(audit_log, administrator_actions_include_the_address)
     restart_front(&cluster, 1, "--proxy 127.0.0.1");
     cr_expect_eq(ask("alice", "invite.new", "{\"uses\":3,\"c\":\"c/1\"}"), 404);
     cr_expect_eq(ask("alice", "invite.end", "{\"id\":\"5feceb66ffc86f38d952786c6d696c79\"}"), 200);
-    cr_expect_eq(ask("alice", "user.silence", "{\"user\":\"bob\",\"until\":0}"), 200);
+    cr_expect_eq(ask("alice", "user.silence", "{\"user\":\"bob\",\"until\":4000000000000}"), 200);
     cr_expect_eq(ask("alice", "user.silence", "{\"user\":\"alice\",\"until\":0}"), 403);
     /* Bob has only a token, so there is no account to reset. */
     cr_expect_eq(ask("alice", "user.reset", "{\"user\":\"bob\"}"), 403);
     cr_expect_eq(ask("alice", "report.close", "{\"id\":7}"), 409);
     cr_expect_eq(ask("bob", "user.silence", "{\"user\":\"alice\",\"until\":0}"), 403);
-    expect_audit("--user alice --action user",
-                 "- user.role alice admin done\nalice user.silence bob no longer done\n"
-                 "alice user.silence alice no longer refused\nalice user.reset bob - not found\n");
-    expect_audit("--action report", "alice report.close report 7 - refused\n");
-    expect_audit("--action invite.end",
-                 "alice invite.end 5feceb66ffc86f38d952786c6d696c79 - done\n");
+    expect_audit(
+        "--user alice --action user",
+        "- user.role alice admin done\nalice user.silence bob until 2096-10-02 07:06 UTC done\n"
+        "alice user.silence alice no longer refused\nalice user.reset bob - not found\n");
+    /* There was no such report or invitation. */
+    expect_audit("--action report", "");
+    expect_audit("--action invite.end", "");
     cr_expect_eq(ask("alice", "audit", "{\"limit\":2}"), 200);
     json_t *audit_log = json_object_get(b.body, "acts"), *last = json_array_get(audit_log, 0);
     cr_expect_eq(json_array_size(audit_log), 2);
     cr_expect(json_is_true(json_object_get(b.body, "more")));
-    cr_expect_str_eq(json_string_value(json_object_get(last, "what")), "report.close");
+    cr_expect_str_eq(json_string_value(json_object_get(last, "what")), "user.reset");
     cr_expect_str_eq(json_string_value(json_object_get(last, "from")), "192.0.2.9");
 }
 

@@ -165,6 +165,32 @@ Test(outbox, an_interrupted_erasure_is_finished)
     expect_consistent("afterward");
 }
 
+Test(outbox, an_administrator_s_erasure_is_carried_out_and_leaves_the_copies_of_a_hold)
+{
+    MUST(&zoe, "send",
+         "{\"c\":\"<GROUP>\",\"key\":\"a\",\"k\":\"msg\",\"b\":{\"text\":\"hunter2\"}}");
+    cr_assert_eq(cluster_parley(&cluster, NULL, "hold add %s", group), 0);
+    MUST(&alice, "user.deactivate", "{\"user\":\"<ACCOUNT>\"}");
+    MUST(&alice, "user.erase", "{\"user\":\"<ACCOUNT>\"}");
+    cr_expect(output_has("user activate Zoe", "is being erased"));
+    restart_front(&cluster, 1, "");
+    ws_close(&alice.ws);
+    connect_as(&alice, &cluster, "alice", "d1", 1);
+    for (int rounds = 0; !output_has("audit --action user.erase", "finished erasing"); rounds++) {
+        cr_assert_lt(rounds, 20);
+        pass_time(10000);
+    }
+    cr_expect_not(reply_has(&alice, "hist", "{\"c\":\"<GROUP>\"}", "hunter2"));
+    cr_expect_not(reply_has(&alice, "user.get", "{\"user\":\"<ACCOUNT>\"}", "Zoe"));
+    cr_expect_not(output_has("audit", "Zoe"));
+    char command[1024];
+    snprintf(command, sizeof(command), "chat export %s %s/held", group, cluster.dir.path);
+    cr_assert_eq(cluster_parley(&cluster, NULL, "%s", command), 0);
+    snprintf(command, sizeof(command), "grep -rq hunter2 %s/held", cluster.dir.path);
+    cr_expect_eq(system(command), 0);
+    expect_consistent("afterward");
+}
+
 Test(outbox, an_erasure_that_is_interrupted_in_its_last_step_is_finished)
 {
     writes_block(DIRECTORY_PEOPLE);

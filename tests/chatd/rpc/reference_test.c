@@ -704,8 +704,8 @@ static void hear_bob_go(void)
     hear_presence("last");
 }
 
-/* A browser's encryption device, one that expired with the password, a user who is deactivated,
- * and a backup of more than one page. */
+/* A browser's encryption device, one that expired with the password, a user who is deactivated
+ * and reactivated, and a backup of more than one page. */
 static void hear_keys(void)
 {
     struct browser browser = {.cluster = &cluster};
@@ -718,12 +718,16 @@ static void hear_keys(void)
     browser_close(&browser);
     json_decref(ask_ok(&zoe, "me.password",
                        json_pack("{s:s, s:s}", "old", "correct horse", "new", "correct horse")));
-    cr_assert_eq(cluster_parley(&cluster, &out, "user activate %s", account), 0, "%s", out);
-    free(out);
     json_decref(ask_ok(&zoe, "keys.mine", fill(op_row_find("keys.mine")->example)));
     cr_assert_eq(cluster_parley(&cluster, &out, "user deactivate frank"), 0, "%s", out);
     free(out);
     json_decref(ask_ok(&alice, "keys.query", json_pack("{s:{s:i}}", "users", "frank", -1)));
+    cr_assert_eq(cluster_parley(&cluster, NULL, "user activate frank"), 0);
+    cluster_advance(2000); /* The token must be newer than the deactivation. */
+    struct talker frank;
+    connect_as(&frank, &cluster, "frank", "d1", 1);
+    json_decref(ask_ok(&frank, "keys.mine", json_object()));
+    ws_close(&frank.ws);
     memset(data, 'x', sizeof(data) - 1);
     for (int request = 0; request < 6; request++) {
         json_t *keys = json_array();

@@ -151,6 +151,7 @@ static const struct line LINES[] = {
      "33"},
     {"user.deactivate", "{\"user\":\"victim\"}", "33333333", "33333333", "33333333", "33"},
     {"user.activate", "{\"user\":\"victim\"}", "33333333", "33333333", "33333333", "33"},
+    {"user.erase", "{\"user\":\"victim\"}", "33333333", "33333333", "33333333", "33"},
     {"admin.settings", "{}", "33333333", "33333333", "33333333", "33"},
     {"admin.set", "{\"setting\":\"visibility\",\"value\":\"all\"}", "33333333", "33333333",
      "33333333", "33"},

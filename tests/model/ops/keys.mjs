@@ -1,5 +1,6 @@
 /* tests/model/ops/keys.mjs -- the key directory, key queues and key backup of end-to-end
  * encryption. The server does no cryptography, so keys are names and markers. */
+import { ifChanged } from '../audit_log.mjs';
 import { expect, expectEqual } from '../findings.mjs';
 import { mayRefuse, refuse, seesPerson, shareChat } from '../rules.mjs';
 
@@ -126,7 +127,8 @@ export default {
         };
         const needsLogin = keys.master && ['account', 'sso'].includes(client.user.kind);
         const rules = [mayRefuse([403, 422, 429], needsLogin, 'no recent login')];
-        const audit = keys.master ? [{ what: 'keys.identity' }] : [];
+        const inUse = keys.devices.includes(keys.creator) || Object.keys(keys.secrets).length > 0;
+        const audit = keys.master ? [ifChanged(inUse, 'keys.identity')] : [];
         if (!(await t.request(client, 'keys.identity', fields, rules, { audit }))) return;
         if (keys.master) {
             Object.assign(keys, { devices: [device], secrets: {}, backup: new Map() });

@@ -2,7 +2,7 @@
 import { chatSettles, revocationsApply, silenceApplies, validClient } from '../barriers.mjs';
 import { HOUR_MS } from '../deployment.mjs';
 import { expectEqual } from '../findings.mjs';
-import { needsMember, needsOrgAdmin, refuse } from '../rules.mjs';
+import { mayRefuse, needsMember, needsOrgAdmin, refuse } from '../rules.mjs';
 import { endLinks, schedulesNothing, setDeactivated } from './accounts.mjs';
 
 const REPORTS_PER_MINUTE = 5; // The server's limit; the model allows that many per simulated day.
@@ -107,7 +107,12 @@ export default {
             const report = t.random.pick(t.world.reports.filter(({ id, gone }) => id && !gone));
             if (!report) return;
             const [fields, rules] = [{ id: report.id }, needsOrgAdmin(user)];
-            if (!(await t.request(user, 'report.delete', fields, rules, { once: true }))) return;
+            const { deleted, user: author } = report.message;
+            const audit = deleted
+                ? [{ what: 'report.close' }]
+                : [{ what: 'report.delete' }, { what: 'message.delete', on: author.id }];
+            if (!(await t.request(user, 'report.delete', fields, rules, { once: true, audit })))
+                return;
             report.gone = report.message.deleted = true;
             chatSettles(t, report.message.chat);
         },
@@ -199,6 +204,28 @@ export default {
             }
             await t.operator('user', user.deactivated ? 'activate' : 'deactivate', user.id);
             await setDeactivated(t, user, !user.deactivated, logsIn);
+        },
+    },
+
+    /* The outbox would start after a minute, so an operator finishes the erasure at once. */
+    'user.erase': {
+        weight: 0.3,
+        async run(t, { user = t.choose.orgAdmin(), other }) {
+            if (t.world.users.filter(({ erased }) => erased).length >= MAX_ERASED) return;
+            other ??= t.choose.subject((each) => isPerson(each) && each.deactivated);
+            if (!other) return;
+            const rules = needsOrgAdmin(
+                user,
+                mayRefuse(
+                    [403, 422, 429],
+                    ['account', 'sso'].includes(user.kind),
+                    'no recent login',
+                ),
+                refuse(403, other.isAdmin && !other.erased, 'an administrator'),
+                refuse(422, !other.deactivated, 'not deactivated'),
+            );
+            if (await t.request(user, 'user.erase', { user: other.id }, rules, { once: true }))
+                await t.do('parley user erase', { user: other });
         },
     },
 

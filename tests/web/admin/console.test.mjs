@@ -350,3 +350,44 @@ test('the audit log is filtered by action and by user', async () => {
     await row('Signed up').first().waitFor({ state: 'detached' });
     assert.equal(await page.locator('.page .entry').count(), 1);
 });
+
+test('the audit log names what was removed, and does not show a refusal as a change', async () => {
+    await page.getByRole('searchbox', { name: 'Search by name' }).fill('');
+    await choose('Filter', 'Deleted messages');
+    await row(/Deleted a message by Colleague 101 in #general/).waitFor();
+    await choose('Filter', 'Reports');
+    await row('Closed a report after deleting a message by Colleague 101 in #general').waitFor();
+    await choose('Filter', 'Slash commands');
+    await row(/Removed the command \/\w+ from/).waitFor();
+    assert.equal(await boss.status('user.deactivate', { user: 'user1' }), 403);
+    await choose('Filter', 'People');
+    await row('Attempted user.deactivate: Colleague 101').first().waitFor();
+    assert.equal(await row('Deactivated Colleague 101').count(), 0);
+});
+
+test('requiring a second factor first says who will be blocked', async () => {
+    await signUp('Nils Lund', 'nils@example.org');
+    await openTab('Settings');
+    await choose('Two-factor authentication', 'Required for everyone');
+    await press('Save');
+    await dialog()
+        .getByText(/This blocks \d+ (person|people) .*Nils Lund/)
+        .waitFor();
+    await press('Cancel', dialog());
+    assert.equal((await boss.ask('admin.settings', {})).second_factor, 'optional');
+});
+
+test('a deactivated user is erased after typing their name', async () => {
+    await boss.ask('user.deactivate', { user: 'user30' });
+    await openTab('People');
+    await choose('Filter', 'Deactivated');
+    await act('Colleague 130', 'Erase user');
+    await dialog().getByRole('textbox').fill('Colleague');
+    await press('Erase permanently', dialog());
+    await dialog().getByRole('alert').getByText('type Colleague 130').waitFor();
+    assert.deepEqual(await violationsIn(page), []);
+    await dialog().getByRole('textbox').fill('Colleague 130');
+    await press('Erase permanently', dialog());
+    await row('Colleague 130').waitFor({ state: 'detached' });
+    assert.equal(await boss.status('user.activate', { user: 'user30' }), 422);
+});

@@ -95,6 +95,14 @@ async function show(notice) {
     return shown;
 }
 
+test('the desktop says that the phone has canceled', async () => {
+    const phone = await pages.tab(await newContext(pages.browser, PHONE), 'canceling phone');
+    await scan(phone);
+    await press(phone, 'Cancel');
+    await sees(desktop, 'The login was canceled on the phone.');
+    await phone.context().close();
+});
+
 test('a denied phone stays logged out, and an approved one enters its second factor', async () => {
     const { secret } = await post(desktop, 'factor');
     const { codes } = await post(desktop, 'factor/enable', { secret, otp: appCodes(secret)[0] });

@@ -80,6 +80,10 @@ const PREPARE = {
         const model = { deployment: cluster, request: (_, op) => zoe.ask(op) };
         return (await newPasskey(model, { password: PASSWORD })).fields;
     },
+    async 'user.erase'() {
+        await cluster.user('leaver').ask('me.set', { name: 'Leaver' });
+        await cluster.parley('user', 'deactivate', 'leaver');
+    },
     async 'user.logout'() {
         await cluster.user('oscar').ask('me.set', { name: 'Oscar' });
     },
