@@ -102,8 +102,8 @@ export class Cluster {
     }
 
     token(user) {
-        const exp = Math.floor(Date.now() / 1000) + TOKEN_SECONDS;
-        return signToken(this.secret, user, { exp, jti: randomUUID() });
+        const iat = Math.floor(Date.now() / 1000);
+        return signToken(this.secret, user, { iat, exp: iat + TOKEN_SECONDS, jti: randomUUID() });
     }
 
     /* An idempotent request over HTTP, which involves none of the user's devices. */

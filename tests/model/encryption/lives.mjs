@@ -210,16 +210,21 @@ async function deactivate(host, person) {
     const returned = await readyDevice(person);
     const from = history.now();
     await cluster.parley('user', 'deactivate', user);
-    const since = history.now();
+    const [since, second] = [history.now(), Math.floor(Date.now() / 1000)];
     await say(host, run.chats[0]);
     history.deactivations.push({ user, from: since, to: history.now() });
     await returned.call('logOut');
     person.discard(returned);
+    // Tokens from the same second as the deactivation are revoked too.
+    await until('the next second', () => Math.floor(Date.now() / 1000) > second);
     await cluster.parley('user', 'activate', user);
     // The client tells these apart by the time since each happened.
     const reasons = run.options.script ? ['deactivated'] : ['earlier-identity', 'missing-key'];
     history.exceptions.push({ name: 'deactivated', user, from, to: history.now(), reasons });
-    for (const device of person.devices) device.turnOff();
+    for (const device of person.devices) {
+        device.turnOff();
+        device.logIn();
+    }
     await say(host, run.chats[0]);
     await checkNoKeys(person, returned);
     await readyDevice(person);
