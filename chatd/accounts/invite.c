@@ -114,24 +114,33 @@ static bool may_have_made(const struct account_origin *origin, struct slice id,
            slice_equal(invite->groups.at[0].chat, origin->groups.at[0].chat);
 }
 
-int invites_revoke_for(struct task *task, struct slice user)
+static int revoke_invitations(struct task *task, struct slice user, bool with_created)
 {
     struct db_txn *txn = db_txn(task, slice_str(INVITES_STREAM));
     struct account_origin origin;
     struct invite invite;
-    struct item_view off;
     struct slice rows;
-    int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_OFF), &off);
-    if (err != 0 || off.version == 0) return err;
-    err = account_origin_read(task, user, &origin);
+    int err = account_origin_read(task, user, &origin);
     if (err == 0) err = invites_read(task, &rows);
     if (err != 0) return err;
     for (struct item_view item; next_item(&rows, &item);)
         if (invite_decode(item.value, &invite) == 0 &&
-            ((!invite.by_operator && slice_equal(invite.by, user)) ||
+            ((with_created && !invite.by_operator && slice_equal(invite.by, user)) ||
              may_have_made(&origin, slice_from(item.key, strlen(INVITE_KEY)), &invite)))
             db_drop(txn, item.key);
     return txn->txn.sets_count > 0 ? db_commit(txn) : 0;
+}
+
+int invites_revoke_for(struct task *task, struct slice user)
+{
+    struct item_view off;
+    int err = db_get(task, KEY(USER_STREAM, user), slice_str(USER_OFF), &off);
+    return err != 0 || off.version == 0 ? err : revoke_invitations(task, user, true);
+}
+
+int invites_revoke_origin(struct task *task, struct slice user)
+{
+    return revoke_invitations(task, user, false);
 }
 
 static int read_valid(struct task *task, struct found_invite *found)

@@ -51,6 +51,8 @@ MUST_CHECK int invite_create(struct task *task, const struct invite *invite, str
 /* Revoke the invitations that would let a deactivated user back in: the one with which their
  * account was made, and those that they created. Does nothing if the user is active. */
 MUST_CHECK int invites_revoke_for(struct task *task, struct slice user);
+/* Revoke only the one with which the account was made, for a user whose access may resume. */
+MUST_CHECK int invites_revoke_origin(struct task *task, struct slice user);
 
 /* A valid invitation, as returned by invite_find. */
 struct found_invite {

@@ -1,6 +1,7 @@
 /* chatd/provision/oidc_account_sync.c -- see oidc_account_sync.h. */
 #include "chatd/provision/oidc_account_sync.h"
 
+#include "chatd/accounts/invite.h"
 #include "chatd/admin/identity.h"
 #include "chatd/admin/user_state.h"
 #include "chatd/sso/oidc_enter.h"
@@ -9,6 +10,13 @@
 #include "log/base/bytes.h"
 
 #define OIDC_OPERATOR "single sign-on" /* The actor in the audit log. */
+
+enum {
+    STORE_TRIES_MAX = 6,
+    STORE_PAUSE_MS = 1000,
+    /* A token that has had no answer for this long after its lease ended counts as refused. */
+    ABANDONED_MS = 7 * LEASE_LIFE_MS,
+};
 
 struct linked_account {
     struct slice user, rows;
@@ -26,7 +34,7 @@ static int read_account(struct task *task, const struct front_oidc *settings, st
 {
     static const char *const KEYS[] = {USER_LEASE_OIDC, USER_REFRESH_TOKEN, USER_ACCOUNT,
                                        USER_MANAGED,    USER_OFF,           USER_RANK,
-                                       USER_GUEST,      USER_LEASE_GUEST};
+                                       USER_GUEST};
     struct store_query query = account_query(task, user, KEYS, ARRAY_COUNT(KEYS));
     int err = db_query(task, &query);
     struct slice rows = buf_bytes(&query.rows);
@@ -64,7 +72,8 @@ int oidc_account_inspect(struct task *task, const struct front_oidc *settings, s
 
     err = db_list(task, KEY(USER_STREAM, user), slice_str(USER_PROVIDER), 1, &links);
     if (err != 0 || !next_item(&links, &link)) return err;
-    /* A renewable lease has no token after a change of the issuer, or after a restore. */
+    /* A renewable lease has no usable token after a change of the issuer. The token is kept, in
+     * case that was a mistake. */
     bool unlimited = account.lease.until_ms == 0 || account.lease.renewable;
     if (!has(&account, USER_MANAGED) &&
         (unlimited || account.lease.until_ms > env_wall_ms(task->env)))
@@ -101,10 +110,28 @@ static int end_access(struct task *task, const struct front_oidc *settings,
                              (struct audit_event){.what = slice_str("user.logout"),
                                                   .how = slice_str("by the provider")});
     if (err == 0) err = identity_log_out(task, (struct identity_logout){.user = account->user});
+    if (err == 0) err = invites_revoke_origin(task, account->user);
     struct linked_account ended;
     if (err == 0) err = read_account(task, settings, account->user, &ended);
     if (err != 0 || ended.lease.renewable) return err;
     txn = txn_if_unchanged(task, &ended);
+    db_drop(txn, slice_str(USER_REFRESH_TOKEN));
+    return db_commit(txn);
+}
+
+/* After a restore or a change of the client id, the provider refuses everybody's token. */
+static bool is_outdated(struct task *task, const struct front_oidc *settings,
+                        const struct refresh_token *token)
+{
+    return token->cluster != client_cluster(task->client) ||
+           !slice_is(token->client, settings->client);
+}
+
+static int await_login(struct task *task, const struct linked_account *account)
+{
+    struct db_txn *txn = txn_if_unchanged(task, account);
+    if (account->lease.renewable)
+        lease_put(txn, LEASE_OIDC, env_wall_ms(task->env) + LEASE_LIFE_MS);
     db_drop(txn, slice_str(USER_REFRESH_TOKEN));
     return db_commit(txn);
 }
@@ -115,10 +142,26 @@ static int extend_access(struct task *task, const struct front_oidc *settings,
     struct db_txn *txn = account_txn(task, account->user);
     db_if_version(txn, slice_str(USER_REFRESH_TOKEN),
                   find_item(account->rows, slice_str(USER_REFRESH_TOKEN)).version);
-    if (token.len > 0 && !slice_equal(token, account->refresh.token))
-        refresh_token_put(txn, settings, (struct refresh_token){account->refresh.subject, token});
+    if (token.len == 0) token = account->refresh.token;
+    if (!slice_equal(token, account->refresh.token) ||
+        is_outdated(task, settings, &account->refresh))
+        refresh_token_put(
+            txn, settings,
+            (struct refresh_token){.subject = account->refresh.subject, .token = token});
     if (!account->lease.renewable) lease_put_renewable(txn, LEASE_OIDC);
     return txn->txn.sets_count == 0 ? 0 : db_commit(txn);
+}
+
+/* The old token may be spent, so outlast a failover. A rejection means that a login has stored
+ * another token, or that an earlier attempt has committed. */
+static int extend_access_persistently(struct task *task, const struct front_oidc *settings,
+                                      const struct linked_account *account, struct slice token)
+{
+    for (unsigned tries = 1;; tries++) {
+        int err = extend_access(task, settings, account, token);
+        if (err == 0 || err == ERR_REJECTED) return 0;
+        if (tries == STORE_TRIES_MAX || task_sleep(task, STORE_PAUSE_MS) != 0) return err;
+    }
 }
 
 static int update_role(struct task *task, const struct front_oidc *settings,
@@ -126,10 +169,7 @@ static int update_role(struct task *task, const struct front_oidc *settings,
 {
     struct oidc_role role = oidc_role_of(settings, person, false);
     bool was_admin = has(account, USER_RANK), was_guest = has(account, USER_GUEST);
-    /* Some providers leave the groups out when they refresh a token. A promotion would also remove
-     * the end date of an invited guest. */
-    bool stays_guest = was_guest && (!person->has_groups || has(account, USER_LEASE_GUEST));
-    bool guest = (role.sets_guest ? role.guest : was_guest) || stays_guest;
+    bool guest = was_guest || (role.sets_guest && role.guest); /* Only a login promotes a guest. */
     bool admin = (role.sets_admin ? role.admin : was_admin) && !guest;
     if (admin == was_admin && guest == was_guest) return 0;
     const char *name = admin ? RANK_ADMIN : guest ? RANK_GUEST : RANK_MEMBER;
@@ -151,11 +191,13 @@ int oidc_account_renew(struct oidc_context context, const struct front_oidc *set
     if (err != 0 || account.refresh.token.len == 0) return err;
     enum oidc_result answer =
         oidc_refresh(context, account.refresh.subject, account.refresh.token, refresh);
-    if (answer == OIDC_DENIED) return end_access(task, settings, &account);
+    if (answer == OIDC_DENIED)
+        return is_outdated(task, settings, &account.refresh) ? await_login(task, &account)
+                                                             : end_access(task, settings, &account);
     *result = answer;
     if (answer != OIDC_OK) return 0;
-    err = extend_access(task, settings, &account, refresh->person.refresh_token);
-    if (err != 0 || refresh->person.incomplete) return err;
+    err = extend_access_persistently(task, settings, &account, refresh->person.refresh_token);
+    if (err != 0 || !refresh->has_claims) return err;
     if (has(&account, USER_MANAGED)) return 0;
     err = oidc_rule_apply(task, settings, &refresh->person);
     return err != 0 ? err : update_role(task, settings, &account, &refresh->person);
@@ -168,7 +210,7 @@ int oidc_account_exclude(struct task *task, const struct front_oidc *settings, s
     int err = read_account(task, settings, user, &account);
     if (err != 0 || account.refresh.token.len == 0) return err;
     if (!account.lease.renewable)
-        return account.lease.until_ms > env_wall_ms(task->env)
+        return account.lease.until_ms + ABANDONED_MS > env_wall_ms(task->env)
                    ? 0
                    : end_access(task, settings, &account);
     const struct leases own = {.of[LEASE_OIDC] = account.lease};

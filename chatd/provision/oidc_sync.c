@@ -41,6 +41,7 @@ struct oidc_run {
     struct sync_user *users;
     size_t count, next;
     size_t limited_count; /* Accounts that have access without a refresh token. */
+    size_t unread_count;  /* Users whose groups were needed, but could not be read. */
     size_t failed_count, failed_in_a_row;
     unsigned running_count;
     uint64_t gap_us, start_ms;
@@ -115,6 +116,9 @@ static bool wait_until(struct task *task, struct oidc_run *run, uint64_t at_ms)
 static void renew_user(struct task *task, struct oidc_run *run, struct sync_user *user)
 {
     uint64_t at_ms = run->start_ms + (uint64_t)(user - run->users) * run->gap_us / 1000;
+    bool wants_claims =
+             run->needs_groups || run->settings->admins != NULL || run->settings->guests != NULL,
+         unread = false;
     user->failed = true;
     for (unsigned tries = 0, throttled = 0;
          tries < TRIES_MAX && throttled < THROTTLED_MAX && wait_until(task, run, at_ms);) {
@@ -124,8 +128,9 @@ static void renew_user(struct task *task, struct oidc_run *run, struct sync_user
         struct oidc_refresh *refresh = task_alloc(task, sizeof(*refresh));
         enum oidc_result result;
         int err = oidc_account_renew(context, run->settings, slice_str(user->id), refresh, &result);
-        if (err == 0 && result == OIDC_OK && run->needs_groups && !refresh->person.incomplete)
+        if (err == 0 && result == OIDC_OK && run->needs_groups && refresh->has_claims)
             err = oidc_groups_sync(task, &run->groups, slice_str(user->id), &refresh->person);
+        unread = wants_claims && result == OIDC_OK && refresh->confirmed && !refresh->has_claims;
         user->failed = err != 0 || result != OIDC_OK;
         if (user->failed)
             snprintf(run->why, sizeof(run->why), "%s", err != 0 ? err_text(err) : refresh->why);
@@ -139,6 +144,7 @@ static void renew_user(struct task *task, struct oidc_run *run, struct sync_user
             tries = user->failed && run->failed_in_a_row < FAILURES_MAX ? tries + 1 : TRIES_MAX;
         }
     }
+    run->unread_count += unread;
     run->failed_count += user->failed;
     run->failed_in_a_row = user->failed ? run->failed_in_a_row + 1 : 0;
 }
@@ -204,11 +210,16 @@ static void extend_leases(struct task *task, struct oidc_run *run, int64_t confi
     if (run->err == 0) run->err = lease_renew_all(task, LEASE_OIDC, confirmed_ms);
 }
 
+static bool is_outage(const struct oidc_run *run)
+{
+    return run->failed_count * 2 > run->count || run->failed_in_a_row >= FAILURES_MAX;
+}
+
 /* Return why leavers are not being found, or NULL. */
 static const char *error_text(struct task *task, const struct oidc_run *run)
 {
     if (run->count > 0 && run->oidc == NULL) return "no running front-end has the oidc settings";
-    return run->failed_count * 2 > run->count ? run->why : late_text(task, run);
+    return is_outage(run) ? run->why : late_text(task, run);
 }
 
 /* Return why some users could keep their access for a while after they leave, or NULL. */
@@ -220,11 +231,16 @@ static const char *warning_text(struct task *task, const struct oidc_run *run)
                    "the provider has given no refresh token for %zu of the accounts, so their "
                    "users keep access for up to %u days after they leave (oidc-days)",
                    run->limited_count, (unsigned)run->settings->days);
-    if (run->failed_count > 0 && run->failed_count * 2 <= run->count)
+    if (run->failed_count > 0 && !is_outage(run))
         buf_printf(text,
                    "%sthe provider did not confirm %zu of the accounts, which lose access "
                    "within a day: %s",
                    text->len > 0 ? "; " : "", run->failed_count, run->why);
+    if (run->unread_count > 0)
+        buf_printf(text,
+                   "%sthe provider did not send the groups of %zu of the accounts, so their roles "
+                   "and user groups change only at a login",
+                   text->len > 0 ? "; " : "", run->unread_count);
     return text->len == 0 ? NULL : task_copy(task, buf_bytes(text)).data;
 }
 
@@ -242,7 +258,7 @@ bool oidc_sync(struct task *task, struct worker *worker, bool primary)
     if (run.err == 0) run.err = oidc_groups_wanted(task, &run.needs_groups);
     if (run.err == 0) list_users(task, &run);
     if (run.err == 0 && run.count > 0 && run.oidc != NULL) renew_all(task, &run);
-    if (run.err == 0 && run.failed_count < run.count && run.oidc != NULL)
+    if (run.err == 0 && run.count > 0 && !is_outage(&run) && run.oidc != NULL)
         extend_leases(task, &run, confirmed_ms);
     db_unlock(task, &run.lock, 0);
     oidc_groups_close(&run.groups);

@@ -286,9 +286,13 @@ enum oidc_result oidc_refresh(struct oidc_context context, struct slice subject,
         bool has_id = json_object_get(tokens, "id_token") != NULL;
         bool known = (has_id || json_object_get(exchange.discovery, "userinfo_endpoint") != NULL) &&
                      person_read(&exchange, has_id ? "" : NULL, tokens, person) == OIDC_OK;
-        person->incomplete |= !known || !slice_is(subject, person->subject);
+        /* Missing groups mean "none" only in a full answer, as at a login. Some providers have them
+         * only in the ID token. */
+        out->has_claims = known && slice_is(subject, person->subject) &&
+                          (person->has_groups || (has_id && !person->incomplete));
         person->refresh_token = refresh_token_in(context.task, tokens);
     }
+    out->confirmed = end == OIDC_OK;
     out->retry_after_ms = exchange.retry_after_ms;
     json_decref(tokens);
     oidc_end(&exchange);

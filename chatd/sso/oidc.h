@@ -53,8 +53,9 @@ enum oidc_result oidc_person(struct oidc_context context, const struct oidc_flow
                              struct slice code, struct oidc_person *out, char why[OIDC_WHY_BYTES]);
 
 struct oidc_refresh {
-    struct oidc_person person; /* If `incomplete` is set, only `refresh_token` is valid. */
-    uint64_t retry_after_ms;   /* Not 0 if a request exceeded the provider's rate limit. */
+    struct oidc_person person; /* Only `refresh_token` is valid unless `has_claims` is set. */
+    bool confirmed, has_claims;
+    uint64_t retry_after_ms; /* Not 0 if a request exceeded the provider's rate limit. */
     char why[OIDC_WHY_BYTES];
 };
 /* Use a refresh token. Returns OIDC_DENIED if the provider no longer accepts it. */

@@ -32,7 +32,6 @@ static void put_role(struct db_txn *txn, const struct oidc_call *call, bool crea
     if (role.sets_guest)
         db_set_or_drop(txn, slice_str(USER_GUEST),
                        role.guest ? db_time(txn->task, call->now_ms) : none);
-    if (role.sets_guest && !role.guest) lease_drop(txn, LEASE_GUEST);
 }
 
 /* If the userinfo endpoint is down at sign-up, the account gets the OIDC subject as its login and
@@ -62,11 +61,13 @@ int oidc_enter(struct oidc_call *call, const struct account *account, bool creat
     struct slice email, none = slice_str("");
     int err = created ? 0 : replace_placeholders(txn, account, person->subject);
     /* If the user has USER_MANAGED, the LDAP sync controls their role and email address. */
-    struct item_view managed;
+    struct item_view managed, end_date;
     if (err == 0) err = db_get(task, txn->txn.stream, slice_str(USER_MANAGED), &managed);
+    /* A guest who has an end date stays a guest until an administrator decides otherwise. */
+    if (err == 0) err = db_get(task, txn->txn.stream, slice_str(USER_LEASE_GUEST), &end_date);
     if (err == 0) err = oidc_lease_grant(txn, call->settings, person);
     if (err != 0) return err;
-    if (managed.version == 0) put_role(txn, call, created);
+    if (managed.version == 0 && end_date.version == 0) put_role(txn, call, created);
     if (person->email_is_verified &&
         login_resolve(task, slice_str(person->login), name, &email) == 0)
         db_put(txn, login_confirm(email, none, confirm));

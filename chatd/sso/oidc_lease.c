@@ -13,6 +13,8 @@ struct refresh_token refresh_token_of(const struct front_oidc *settings, struct 
     struct slice issuer = read_slice(&r, VALUE_BYTES_MAX);
     struct refresh_token found = {.subject = read_slice(&r, OIDC_SUBJECT_BYTES_MAX)};
     found.token = read_slice(&r, OIDC_REFRESH_BYTES_MAX);
+    found.client = read_slice(&r, VALUE_BYTES_MAX);
+    found.cluster = read_u64(&r);
     bool usable = !r.failed &&
                   (settings->issuer == NULL || slice_equal(issuer, oidc_issuer(settings->issuer)));
     return usable ? found : (struct refresh_token){0};
@@ -25,6 +27,8 @@ void refresh_token_put(struct db_txn *txn, const struct front_oidc *settings,
     buf_slice(value, oidc_issuer(settings->issuer));
     buf_slice(value, token.subject);
     buf_slice(value, token.token);
+    buf_slice(value, slice_str(settings->client));
+    buf_u64(value, client_cluster(txn->task->client));
     db_set(txn, slice_str(USER_REFRESH_TOKEN), buf_bytes(value));
 }
 
@@ -53,11 +57,13 @@ int refresh_token_is_held(struct task *task, const struct front_oidc *settings, 
 int oidc_lease_grant(struct db_txn *txn, const struct front_oidc *settings,
                      const struct oidc_person *person)
 {
-    const struct refresh_token fresh = {slice_str(person->subject), person->refresh_token};
+    const struct refresh_token fresh = {.subject = slice_str(person->subject),
+                                        .token = person->refresh_token};
     bool held = fresh.token.len > 0;
     /* Google sends a refresh token only at the first login, so keep the one that is stored. */
     int err = held ? 0 : read_token(txn->task, settings, txn->txn.stream, person->subject, &held);
     if (fresh.token.len > 0) refresh_token_put(txn, settings, fresh);
+    if (!held) db_drop(txn, slice_str(USER_REFRESH_TOKEN));
     if (held)
         lease_put_renewable(txn, LEASE_OIDC);
     else
@@ -68,7 +74,6 @@ int oidc_lease_grant(struct db_txn *txn, const struct front_oidc *settings,
 void oidc_lease_limit(struct db_txn *txn, const struct front_oidc *settings)
 {
     lease_put(txn, LEASE_OIDC, env_wall_ms(txn->task->env) + (int64_t)settings->days * DAY_MS);
-    db_drop(txn, slice_str(USER_REFRESH_TOKEN));
 }
 
 void oidc_lease_drop(struct db_txn *txn)

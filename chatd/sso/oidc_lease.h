@@ -11,6 +11,9 @@
 struct refresh_token {
     struct slice subject;
     struct slice token; /* Empty if there is none. */
+    /* The client and the cluster that stored it. refresh_token_put ignores these. */
+    struct slice client;
+    uint64_t cluster;
 };
 /* Decode USER_REFRESH_TOKEN. A token of another issuer counts as absent, so that it is never sent
  * to the wrong server. The result points into `value`. */
@@ -24,7 +27,7 @@ MUST_CHECK int refresh_token_is_held(struct task *task, const struct front_oidc 
 /* Add the lease to `txn`, for a person who has just logged in at the provider. */
 MUST_CHECK int oidc_lease_grant(struct db_txn *txn, const struct front_oidc *settings,
                                 const struct oidc_person *person);
-/* Add a lease that lasts `oidc-days` to `txn`, and remove the refresh token. */
+/* Add a lease that lasts `oidc-days` to `txn`. */
 void oidc_lease_limit(struct db_txn *txn, const struct front_oidc *settings);
 /* Remove the lease and the refresh token, from an account that `txn` unlinks. */
 void oidc_lease_drop(struct db_txn *txn);

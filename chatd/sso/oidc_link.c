@@ -7,6 +7,7 @@
 #include "chatd/accounts/route_join.h"
 #include "chatd/accounts/second_factor.h"
 #include "chatd/live/key_logins.h"
+#include "chatd/sso/oidc_groups.h"
 #include "chatd/sso/oidc_lease.h"
 #include "log/base/bytes.h"
 
@@ -131,6 +132,24 @@ static int keep_login_method(struct rpc *rpc, struct db_txn *txn)
     return 0;
 }
 
+/* Otherwise, a user who is about to leave could keep their password forever. */
+static int refuse_if_renewed(struct rpc *rpc, struct db_txn *txn)
+{
+    struct item_view token;
+    int err = db_get(rpc->task, rpc->user_stream, slice_str(USER_REFRESH_TOKEN), &token);
+    db_if_absent(txn, slice_str(USER_REFRESH_TOKEN));
+    if (err != 0 || token.version == 0) return err;
+    return rpc_fail(rpc, FAULT_DENIED,
+                    "your access depends on single sign-on, so only an operator can unlink it");
+}
+
+static const struct oidc_person *no_groups(struct task *task)
+{
+    struct oidc_person *person = task_alloc(task, sizeof(*person));
+    person->groups_known = true;
+    return person;
+}
+
 static int route_unlink(struct rpc *rpc)
 {
     struct db_txn *txn = browser_txn(rpc);
@@ -144,8 +163,9 @@ static int route_unlink(struct rpc *rpc)
     for (struct slice rest = logins; next_item(&rest, &item);)
         db_drop(txn, item.key);
     db_drop(txn, slice_str(LOGIN_EMAIL));
+    err = refuse_if_renewed(rpc, txn);
     oidc_lease_drop(txn);
-    err = keep_login_method(rpc, txn);
+    if (err == 0) err = keep_login_method(rpc, txn);
     if (err == 0)
         err = second_factor_check_removal(rpc, txn, slice_str(""),
                                           "add a passkey or set up an authenticator app");
@@ -158,6 +178,7 @@ static int route_unlink(struct rpc *rpc)
     if (err == 0) err = browser_log_out(txn, others);
     while (err == 0 && next_item(&logins, &item))
         login_release(rpc->task, item.key, rpc->user);
+    if (err == 0) (void)!oidc_groups_sync(rpc->task, NULL, rpc->user, no_groups(rpc->task));
     if (err == 0) return key_logins_expire(rpc->task, rpc->worker, rpc->user);
     return err == ERR_NOT_FOUND ? rpc_refuse(rpc, fault_from_err(ERR_BUSY)) : err;
 }

@@ -127,7 +127,8 @@ int user_groups_store(struct task *task, struct user_group groups[], size_t *cou
         err = store(txns[stored], &groups[i], source);
         if (err == 0) groups[stored++] = groups[i];
     }
-    for (size_t i = 0; i < stored; i++)
+    /* After a conflict, the caller or the outbox finishes once the other groups are stored too. */
+    for (size_t i = 0; i < stored && stored == *count; i++)
         user_group_finish(txns[i]);
     *count = stored;
     return err == ERR_REJECTED ? 0 : err;

@@ -58,10 +58,13 @@ async function bySingleSignOn(name) {
     return user;
 }
 
+const join = (code, name) =>
+    visitor().signIn('join', { code, name, login: name, password: PASSWORD });
+
 /* A user who has a password, and whom an operator has then linked to the provider. */
 async function linked(name) {
-    const fields = { code: await cluster.invite(), name, login: name, password: PASSWORD };
-    const user = await visitor().signIn('join', fields);
+    const code = await cluster.invite('--uses', 5);
+    const user = Object.assign(await join(code, name), { code });
     await cluster.parley('sso', 'link', user.id, provider.issuer, name);
     return user;
 }
@@ -84,6 +87,7 @@ test('a user who is disabled at the provider is out by every path', async () => 
     const connections = await Promise.all([laptop, phone, bot].map((user) => user.connect()));
     await afterSyncs('boss');
     assert.deepEqual(await statuses(laptop, phone, bot), [200, 200, 200]);
+    await assert.rejects(laptop.ask('oidc/unlink', { old: PASSWORD }), /only an operator/);
 
     provider.disabled.add('boss');
     await Promise.all(connections.map(({ closed }) => closed));
@@ -96,6 +100,7 @@ test('a user who is disabled at the provider is out by every path', async () => 
     assert.match(await cluster.parley('user', 'show', phone.id), /access ended/);
 
     await afterSyncs('zoe');
+    await assert.rejects(join(laptop.code, 'again'), { t: 'INVITE' });
     provider.disabled.clear();
     assert.equal((await bySingleSignOn('boss')).id, phone.id);
     assert.deepEqual(await statuses(laptop, phone, await byPassword('boss')), [401, 401, 200]);
@@ -142,6 +147,20 @@ test('an outage is an error at once, and locks people out after a day', async ()
     await provider.comeBack();
     await until('her session works again', async () => (await zoe.status('me.get')) === 200);
     assert.deepEqual(await statuses(max), [401]);
+});
+
+test('a restore leaves a day to log in again, although it brings back spent tokens', async () => {
+    const zoe = await bySingleSignOn('zoe');
+    await cluster.parley('backup', cluster.path('backup'));
+    await afterSyncs('zoe');
+    await cluster.stopFront(1);
+    await cluster.replaceNodes(1);
+    await cluster.parley('restore', cluster.path('backup'));
+    await startFront(1);
+    await until('status warns', async () => /no refresh token for 1 /.test(await status()));
+    assert.deepEqual(await statuses(zoe), [200]);
+    await skipTo('+25h');
+    assert.deepEqual(await statuses(zoe), [401]);
 });
 
 test('a user whom the provider never answers for is out after a day', async (t) => {
