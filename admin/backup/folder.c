@@ -63,6 +63,11 @@ int folder_fail(const struct backup_folder *folder, const char *path, int err)
 {
     if (err == ERR_IO && folder->remote != NULL && remote_why(folder->remote)[0] != '\0')
         return cli_fail(EXIT_FAILED, "%s: %s", folder->path, remote_why(folder->remote));
+    if (folder_is_other_key(folder, path, err) && folder->key_is_saved)
+        return cli_fail(EXIT_FAILED,
+                        "%s: the key in the recovery file does not match. Check that your copy of "
+                        "that file is exact, or name the folder and its key: FOLDER --key FILE",
+                        path);
     if (folder_is_other_key(folder, path, err))
         return cli_fail(EXIT_FAILED, "%s: %s", path,
                         folder->key.given ? "--key does not match: the file was encrypted with a "
@@ -207,7 +212,9 @@ void folder_close(struct backup_folder *folder)
 {
     remote_close(folder->remote);
     folder->remote = NULL;
-    if (folder->staged[0] != '\0') (void)cli_remove_tree(folder->staged);
+    if (folder->staged[0] == '\0') return;
+    (void)cli_remove_tree(folder->staged);
+    close(folder->staged_fd);
     folder->staged[0] = '\0';
 }
 

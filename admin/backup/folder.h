@@ -24,11 +24,13 @@ struct backup_folder {
     struct sealed_key key;
     /* The key derived from --key. In a folder created by version 0.2, `key` may differ from it. */
     struct sealed_key named_key;
+    bool key_is_saved;     /* The key comes from a recovery file, and not from --key. */
     struct cli_link *link; /* Borrowed. */
     struct env *env;       /* Used to access the files. */
     struct remote *remote; /* NULL for a local folder. */
     /* A temporary folder (continuous/stage.h) that folder_close removes, or "". */
     char staged[CLI_PATH_BYTES];
+    int staged_fd; /* If `staged` is set, this holds the lock that shows that it is in use. */
 };
 
 /* Set up *out for the folder `name`, which is a local path or an S3 URL. The folder borrows `link`

@@ -197,7 +197,9 @@ int folder_find(const struct folder_options *given, struct cli_link *link, const
     if (rv == 0 && options->key[0] != '\0' &&
         (!named || has_key ||
          (is_inside(name, scheduled_folder(link->task)) && repository_exists(out)) ||
-         (!options->writes && folder_try_without_key(out) == ERR_PERM)))
+         (!options->writes && folder_try_without_key(out) == ERR_PERM))) {
+        out->key_is_saved = options->key != given->key;
         rv = folder_use_key(out, options->key);
+    }
     return rv;
 }

@@ -1,5 +1,7 @@
 /* admin/backup/series_find.c -- opens the subfolder that has a backup; see series.h. */
+#include <errno.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
@@ -22,6 +24,12 @@ int series_find(const struct folder_options *options, struct cli_link *link, con
     struct series series = {0};
     bool found = false;
     int rv = folder_find(options, link, name, out);
+    if (rv == 0 && name != NULL && out->remote == NULL && access(name, F_OK) == 0 &&
+        access(out->path, F_OK) != 0 && errno == ENOENT)
+        rv = cli_fail(EXIT_FAILED,
+                      "%s: not found. If the repository is not mounted, mount it. If it has moved, "
+                      "name its new folder: FOLDER --key %s",
+                      out->path, name);
     if (rv == 0) rv = series_list(out, &series);
     for (size_t i = series.count; rv == 0 && !found && i-- > 0;) {
         folder_enter(out, series.names[i]);

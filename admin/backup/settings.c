@@ -8,13 +8,18 @@
 #include "admin/cli/dates.h"
 
 #define SUFFIX ".settings"
+/* Not every backup has settings, so an empty file beside each copy reveals the copy's loss. */
+#define MARKER_SUFFIX ".with-settings"
 
 /* Load the newest settings file whose number is at most `last`. Sets *number to the file's number,
- * or to 0 if there is no such file. */
+ * or to 0 if there has never been such a file. */
 static int load(const struct backup_folder *folder, uint64_t last, uint64_t *number,
                 char path[BACKUP_PATH_BYTES], struct buf *out)
 {
+    uint64_t marked = 0;
     int err = folder_newest_file(folder, folder->path, SUFFIX, last, number);
+    if (err == 0) err = folder_newest_file(folder, folder->path, MARKER_SUFFIX, last, &marked);
+    if (marked > *number) *number = marked;
     folder_file_path(path, folder->path, *number, SUFFIX);
     if (err != 0 || *number == 0) return err;
     return backup_file_load(folder->env, path, &folder->key, TREE_BYTES_MAX, out);
@@ -25,8 +30,8 @@ static int load_fail(const struct backup_folder *folder, const char *path, int e
     if (!folder_is_damage(folder, err)) return folder_fail(folder, path, err);
     return cli_fail(
         EXIT_FAILED,
-        "%s: %s; `parley restore` does not need this file. Save the settings again with `parley "
-        "backup`, or extract older ones with `parley backup settings --until`",
+        "%s: %s; without these settings, `parley restore` needs --salvage. Save them again with "
+        "`parley backup`, or extract older ones with `parley backup settings --until`",
         path, err_text(err));
 }
 
@@ -35,41 +40,62 @@ int settings_save(const struct backup_folder *folder, uint64_t number, const cha
     char path[BACKUP_PATH_BYTES];
     struct buf *tree = task_secret_buf(folder->link->task),
                *old = task_secret_buf(folder->link->task);
-    uint64_t previous;
+    uint64_t copy, marked;
     CHECK(folder->key.given);
-    int rv = tree_pack(dir, tree);
+    int rv = tree_pack(dir, tree), err = 0;
     if (rv != 0) return rv;
-    if (load(folder, number, &previous, path, old) == 0 &&
-        slice_equal(buf_bytes(old), buf_bytes(tree)))
-        return 0;
-    folder_file_path(path, folder->path, number, SUFFIX);
-    int err = backup_file_save(folder->env, folder->path, path, &folder->key, buf_bytes(tree));
+    if (load(folder, number, &copy, path, old) != 0 ||
+        !slice_equal(buf_bytes(old), buf_bytes(tree))) {
+        copy = number;
+        folder_file_path(path, folder->path, copy, SUFFIX);
+        err = backup_file_save(folder->env, folder->path, path, &folder->key, buf_bytes(tree));
+    }
+    if (err == 0) err = folder_newest_file(folder, folder->path, MARKER_SUFFIX, number, &marked);
+    if (err == 0 && marked != copy) {
+        folder_file_path(path, folder->path, copy, MARKER_SUFFIX);
+        err = backup_file_save(folder->env, folder->path, path, &folder->key, slice_str(""));
+    }
     return err == 0 ? 0 : folder_fail(folder, path, err);
+}
+
+int settings_check(const struct backup_folder *folder, uint64_t number,
+                   char path[BACKUP_PATH_BYTES], bool *found)
+{
+    int err = load(folder, number, &number, path, task_secret_buf(folder->link->task));
+    *found = err == 0 && number != 0;
+    return err;
 }
 
 int settings_verify(const struct backup_folder *folder, uint64_t number)
 {
     char path[BACKUP_PATH_BYTES];
-    int err = load(folder, number, &number, path, task_secret_buf(folder->link->task));
+    int err = settings_check(folder, number, path, &(bool){false});
     return err == 0 ? 0 : load_fail(folder, path, err);
 }
 
-/* Settings file N is used by backup N and by all later backups, until the next settings file. */
-int settings_prune(const struct backup_folder *folder, const struct thinning_backup backups[],
-                   size_t count)
+/* File N is used by backup N and by all later backups, until the next such file. */
+static int prune(const struct backup_folder *folder, const char *suffix,
+                 const struct thinning_backup backups[], size_t count)
 {
     char path[BACKUP_PATH_BYTES];
     struct folder_numbers copies;
-    int err = folder_list_files(folder, folder->path, SUFFIX, &copies);
+    int err = folder_list_files(folder, folder->path, suffix, &copies);
     for (size_t i = copies.count; err == 0 && i-- > 0;) {
         bool used = false;
         while (count > 0 && backups[count - 1].number >= copies.numbers[i])
             used |= backups[--count].kept;
-        folder_file_path(path, folder->path, copies.numbers[i], SUFFIX);
+        folder_file_path(path, folder->path, copies.numbers[i], suffix);
         if (!used) err = env_unlink(folder->env, path);
     }
     free(copies.numbers);
     return err == 0 || err == ERR_NOT_FOUND ? 0 : folder_fail(folder, folder->path, err);
+}
+
+int settings_prune(const struct backup_folder *folder, const struct thinning_backup backups[],
+                   size_t count)
+{
+    int rv = prune(folder, MARKER_SUFFIX, backups, count);
+    return rv != 0 ? rv : prune(folder, SUFFIX, backups, count);
 }
 
 /* ---- parley backup settings ---- */

@@ -11,7 +11,10 @@
 
 /* Save a copy of `dir` for backup `number`. `folder` must have an encryption key. */
 MUST_CHECK int settings_save(const struct backup_folder *folder, uint64_t number, const char *dir);
-/* Check that the saved settings of backup `number` can be read, if it has any. */
+/* Check that the saved settings of backup `number` are there and can be read, if it had any.
+ * settings_check prints nothing. It returns 0 or an ERR_* for the file at `path`. */
+MUST_CHECK int settings_check(const struct backup_folder *folder, uint64_t number,
+                              char path[BACKUP_PATH_BYTES], bool *found);
 MUST_CHECK int settings_verify(const struct backup_folder *folder, uint64_t number);
 /* Delete the settings files that no kept backup uses. `backups` lists all of the folder's backups,
  * oldest first. */

@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include "admin/cli/machine.h"
 #include "raft/program/data_key_file.h"
 
 static int add_path(void *arg, const char *value, const char **why)
@@ -41,9 +42,11 @@ static int merge(struct data_keys *all, const struct data_keys *one)
 
 int key_options_read(const struct key_options *options, struct data_keys *out)
 {
-    static const struct key_options DEFAULT = {{KEY_FILE_DEFAULT}, 1};
+    char path[CLI_PATH_BYTES];
+    const struct key_options own = {
+        {machine_has("data.key") ? machine_path("data.key", path) : KEY_FILE_DEFAULT}, 1};
     int rv = 0;
-    if (options->count == 0 && access(KEY_FILE_DEFAULT, R_OK) == 0) options = &DEFAULT;
+    if (options->count == 0 && access(own.paths[0], R_OK) == 0) options = &own;
     *out = (struct data_keys){0};
     for (unsigned i = 0; i < options->count && rv == 0; i++) {
         char why[2 * CLI_PATH_BYTES];

@@ -16,8 +16,8 @@ struct key_options {
 };
 extern const struct command_option KEY_OPTIONS[];
 
-/* Read all key files into one key ring. If none was given, use KEY_FILE_DEFAULT if it is readable.
- * Returns 0, or an exit code after printing an error. */
+/* Read all key files into one key ring. If none was given, use the data.key beside parley.ini, or
+ * else KEY_FILE_DEFAULT, if it is readable. Returns 0, or an exit code after printing an error. */
 MUST_CHECK int key_options_read(const struct key_options *options, struct data_keys *out);
 
 #endif /* ADMIN_CLI_KEY_OPTION_H_ */

@@ -103,7 +103,10 @@ void output_note(const char *format, ...)
 void output_progress(const char *format, ...)
 {
     time_t now_s = time(NULL);
-    if (progress_s == 0) progress_s = now_s;
+    /* Each step starts the clock again, so a quick one prints nothing. */
+    static const char *step;
+    if (step != format) progress_s = now_s;
+    step = format;
     if (now_s - progress_s < PROGRESS_INTERVAL_S) return;
     progress_s = now_s;
     PRINT_UNLESS_JSON(stderr, format);

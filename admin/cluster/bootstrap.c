@@ -346,6 +346,16 @@ static int filled_check(const struct fresh *fresh, unsigned level)
     return 0;
 }
 
+int form_check_empty(struct cli *cli, struct cli_link *link)
+{
+    struct fresh fresh;
+    int rv = fresh_ask(cli, link, &fresh);
+    if (rv == 0) rv = numbers_check(cli, &fresh);
+    if (rv == 0) rv = filled_check(&fresh, 0);
+    survey_free(&fresh.survey);
+    return rv;
+}
+
 /* Which nodes get the data, by their places in cli->nodes. */
 struct seeding {
     uint8_t places[PARTITIONS_MAX];

@@ -52,6 +52,8 @@ struct form_data {
     void *arg;
 };
 
+/* Check that all nodes respond, and belong to no cluster. form_filled does this too. */
+MUST_CHECK int form_check_empty(struct cli *cli, struct cli_link *link);
 /* Like form_cluster, but with data, and none of the nodes may belong to a cluster. */
 MUST_CHECK int form_filled(struct cli *cli, struct cli_link *link, const struct form_data *data);
 

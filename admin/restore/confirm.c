@@ -47,6 +47,7 @@ int restore_mark_applications(struct restore_job *job)
 {
     struct task *task = job->link.task;
     struct namespace *namespaces;
+    struct item_view health = {0};
     struct slice bot;
     size_t count = 0;
     int err = put(task, slice_str(SIGNED_TOKENS), slice_str("programs with signed tokens (JWTs)"));
@@ -55,11 +56,14 @@ int restore_mark_applications(struct restore_job *job)
         if (!namespaces[i].removed)
             err = put(task, db_name(task, APP_STREAM, slice_str(namespaces[i].name)),
                       task_format(task, "namespace %s", namespaces[i].name));
+    if (err == 0) err = db_get(task, slice_str(HEALTH_STREAM), slice_str(HEALTH_BOT), &health);
     struct db_scan *bots =
         db_scan(task, query_attributes(slice_str(DIRECTORY_PEOPLE),
                                        slice_str(DIRECTORY_SUBJECT USER_STREAM BOT_ID), PAGE));
     for (struct item_view item; err == 0 && db_next_item(bots, &item);)
-        if (key_strip(item.key, DIRECTORY_SUBJECT USER_STREAM, &bot)) err = mark_bot(task, bot);
+        if (key_strip(item.key, DIRECTORY_SUBJECT USER_STREAM, &bot) &&
+            !slice_equal(bot, health.value))
+            err = mark_bot(task, bot);
     if (err == 0) err = bots->err;
     return err != 0 ? err : list(task, &job->applications);
 }
@@ -81,9 +85,11 @@ void restore_print_applications(const struct restore_job *job)
 {
     if (output_is_json()) return;
     output_text(
-        "new records reuse the numbers of lost ones, so requests with a number but no epoch are "
-        "refused\nhave each application drop the numbers that it has stored, then run `parley "
-        "restore confirm APPLICATION`:\n");
+        "new messages and records will reuse the numbers of lost ones, so these applications "
+        "cannot "
+        "use numbers that they have stored; the web client is not affected\n"
+        "have each one that you use drop its stored numbers, then run `parley restore confirm "
+        "APPLICATION`, or `parley restore confirm all`:\n");
     print_table(job->applications);
 }
 

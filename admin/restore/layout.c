@@ -190,6 +190,11 @@ int restore_layout_plan(struct restore_job *job, struct form_data *out)
         supersedes_add(&out->supersedes, job->backup.cluster);
         revoked_inherit(job, old, &out->revoked);
     }
+    if (rv == 0 && !job->succession.is_copy && job->cli->nodes_count < old->nodes_count)
+        output_note(
+            "parley: warning: the old cluster had %u nodes, but --nodes lists only %u; "
+            "`parley cluster add` can add more later\n",
+            old->nodes_count, job->cli->nodes_count);
     if (single) memset(old, 0, sizeof(*old));
     if (rv == 0) rv = replicas_choose(job, old, &out->shape.replicas);
     if (rv == 0) rv = regions_inherit(job->cli, old, &out->regions);

@@ -14,12 +14,25 @@
     "If some of its machines cannot reach the others, wait for the network. " DRILL_ADVICE \
     ". To replace that cluster, stop it first"
 
-int restore_require_majority_lost(const struct restore_job *job, const struct identity *map)
+int restore_require_majority_lost(struct restore_job *job, const struct identity *map)
 {
-    return ownership_require_majority_lost(
+    bool is_unsure = false;
+    /* An interrupted restore may have listed its own nodes in the head. */
+    if (job->resuming && map->cluster == client_cluster(job->link.client)) return 0;
+    int rv = ownership_require_majority_lost(
         job->cli, map,
         "Use `parley cluster replace` for lost nodes. " DRILL_ADVICE
-        ". To replace that cluster, stop its nodes first");
+        ". To replace that cluster, stop its nodes first",
+        DRILL_ADVICE
+        ". To replace that cluster, stop its nodes first. If those addresses now belong to "
+        "something else, add --salvage",
+        job->options.salvage ? &is_unsure : NULL);
+    if (is_unsure)
+        fprintf(stderr,
+                "parley: warning: the old cluster may still be running, because most of its "
+                "addresses accept connections\n");
+    job->succession.is_unsure |= is_unsure;
+    return rv;
 }
 
 int restore_require_silence(struct restore_job *job, const struct backup_folder *folder)

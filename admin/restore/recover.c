@@ -233,7 +233,7 @@ static int plan_default_backup(struct restore_job *job)
                       "is still running, or had newer data. If they are lost and so are the other "
                       "machines, add --revocations none");
     } else if (!has_backup && name == NULL) {
-        rv = restore_require_silence(job, &folder);
+        rv = restore_await_silence(job, &folder);
         output_note("parley: %s has no backup of this cluster yet\n", folder.path);
     }
     backup_free(&newest);
@@ -272,8 +272,8 @@ static int run(struct cli *cli)
     int rv = key_options_read(&options->keys, &keys);
     if (rv == 0) rv = restore_open(cli, &options->restore, &job);
     if (rv != 0) return rv;
+    job.was_encrypted = keys.current != KEY_ID_PLAIN;
     rv = plan(&job, options->backup, &keys);
-    job.was_encrypted |= keys.current != KEY_ID_PLAIN;
     if (rv == 0) rv = restore_run(&job);
     if (rv == 0) output_json(restore_report(&job));
     restore_close(&job);

@@ -25,6 +25,7 @@
 #include "admin/backup/repository/successor.h"
 #include "admin/backup/scheduled.h"
 #include "admin/backup/series.h"
+#include "admin/backup/settings.h"
 #include "admin/check/checker.h"
 #include "admin/cli/audit.h"
 #include "admin/cli/dates.h"
@@ -209,6 +210,20 @@ static void repair_copies(struct task *task)
         fprintf(stderr, "parley: warning: some derived data may be wrong; run `parley check`\n");
 }
 
+static bool is_same_series(const struct backup_folder *a, const struct backup_folder *b)
+{
+    return slice_equal((struct slice){a->path, a->root_len}, (struct slice){b->path, b->root_len});
+}
+
+static void inherit_repositories(struct restore_job *job)
+{
+    const struct restore_succession *from = &job->succession;
+    if (from->is_copy) return;
+    ownership_inherit(job->cli, &job->folder, from->is_unsure ? 0 : from->silent_cluster);
+    if (!is_same_series(&job->folder, &from->later))
+        ownership_inherit(job->cli, &from->later, from->is_unsure ? 0 : from->later_silent_cluster);
+}
+
 static int restore_finish(struct restore_job *job)
 {
     char time[DATE_TEXT_BYTES], how[DATE_TEXT_BYTES + 64];
@@ -238,10 +253,7 @@ static int restore_finish(struct restore_job *job)
     if (err != 0) return cluster_fail(err);
     rv = refill_uploads(&job->refill);
     if (rv != 0) return rv;
-    if (!job->succession.is_copy) {
-        ownership_inherit(&job->folder, job->succession.silent_cluster);
-        ownership_inherit(&job->succession.later, job->succession.later_silent_cluster);
-    }
+    inherit_repositories(job);
     put_u64(cluster, client_cluster(link->client));
     return marker_write(link, RESTORE_DONE, (struct slice){cluster, sizeof(cluster)});
 }
@@ -314,6 +326,59 @@ static int add_tail(struct restore_job *job, const struct backup *listed)
     return 0;
 }
 
+/* Surviving machines have their own settings, and a copy uses none. */
+static int check_settings(struct restore_job *job)
+{
+    char path[BACKUP_PATH_BYTES];
+    if (job->nodes_count > 0 || job->succession.is_copy) return 0;
+    int err = settings_check(&job->folder, job->backup.number, path, &job->has_settings);
+    if (err == 0) return 0;
+    if (!folder_is_damage(&job->folder, err)) return folder_fail(&job->folder, path, err);
+    if (!job->options.salvage)
+        return cli_fail(EXIT_FAILED,
+                        "%s: %s; that file has the cluster's settings and secrets. To restore "
+                        "without them, add --salvage",
+                        path, err_text(err));
+    folder_warn(path, err, "the settings and secrets of this backup are lost");
+    return 0;
+}
+
+static int check_encryption(struct restore_job *job)
+{
+    struct survey survey;
+    if (!job->was_encrypted) return 0;
+    int rv = survey_ask(job->cli, &survey);
+    if (rv != 0) return rv;
+    for (unsigned i = 0; i < job->cli->nodes_count && rv == 0; i++) {
+        const json_t *keys = json_object_get(survey.nodes[i].tree, "data_keys");
+        if (json_is_null(json_object_get(keys, "current")))
+            rv = cli_fail(EXIT_FAILED,
+                          "nothing was done: the old cluster was encrypted at rest, but the node "
+                          "at %s is not. Set data-key in its logd.ini, and restart it",
+                          ADDRESS_TEXT(&job->cli->nodes[i]));
+    }
+    survey_free(&survey);
+    return rv;
+}
+
+/* Check that the nodes are empty or hold an interrupted restore, and set `resuming`. */
+static int check_nodes(struct restore_job *job)
+{
+    if (job->link.client == NULL) return 0;
+    int rv = unfinished_find(job, &job->resuming);
+    if (rv != 0 || job->resuming) return rv;
+    rv = check_encryption(job);
+    return rv != 0 ? rv : form_check_empty(job->cli, &job->link);
+}
+
+int restore_await_silence(struct restore_job *job, const struct backup_folder *folder)
+{
+    struct backup_folder root = *folder;
+    series_leave_month(&root);
+    int rv = repository_exists(&root) ? check_nodes(job) : 0;
+    return rv != 0 ? rv : restore_require_silence(job, folder);
+}
+
 int restore_plan_backup(struct restore_job *job, const char *folder)
 {
     const struct restore_options *options = &job->options;
@@ -329,8 +394,11 @@ int restore_plan_backup(struct restore_job *job, const char *folder)
     /* A salvage or a recovery wants the latest writes, and has mixed sources anyway. */
     if (rv == 0 && job->mixed && !options->salvage && job->nodes_count == 0)
         rv = mixed_avoid(&job->folder, options->until_ms, backup, &job->mixed);
-    if (rv == 0) rv = at_rest_read(&job->folder, &job->was_encrypted);
-    if (rv == 0) rv = restore_require_silence(job, &job->folder);
+    bool was_encrypted = false;
+    if (rv == 0) rv = at_rest_read(&job->folder, &was_encrypted);
+    job->was_encrypted |= was_encrypted;
+    if (rv == 0) rv = check_settings(job);
+    if (rv == 0) rv = restore_await_silence(job, &job->folder);
     if (rv != 0) return rv;
     struct backup listed = *backup; /* A salvage changes the chains. */
     size_t bytes = backup->parts_count * sizeof(backup->parts[0]);
@@ -362,11 +430,6 @@ static int history_check(struct restore_job *job, const char *other)
                     "the revocations in %s do not apply to this backup, because the cluster was "
                     "rolled back in between: leave out --revocations",
                     other);
-}
-
-static bool is_same_series(const struct backup_folder *a, const struct backup_folder *b)
-{
-    return slice_equal((struct slice){a->path, a->root_len}, (struct slice){b->path, b->root_len});
 }
 
 /* Whether `other` holds backups of a later cluster, which replaced the one being restored. */
@@ -403,8 +466,7 @@ static int collect_revocations(struct restore_job *job)
     if (options->revocations[0] == '\0' && own->env == NULL) return 0;
     bool separate;
     int rv = open_revocations(job, other, &separate);
-    if (rv == 0 && separate && !is_same_series(own, other))
-        rv = restore_require_silence(job, other);
+    if (rv == 0 && separate && !is_same_series(own, other)) rv = restore_await_silence(job, other);
     bool successor = rv == 0 && separate && is_successor_folder(job, other);
     const struct backup_folder *source = separate && !successor ? other : own;
     if (rv == 0) rv = revocations_load(source, &job->backup, &job->revocations);
@@ -442,24 +504,6 @@ static int parts_choose(struct restore_job *job)
     return repartition_check(old_count, new_count);
 }
 
-static int check_encryption(struct restore_job *job)
-{
-    struct survey survey;
-    if (!job->was_encrypted) return 0;
-    int rv = survey_ask(job->cli, &survey);
-    if (rv != 0) return rv;
-    for (unsigned i = 0; i < job->cli->nodes_count && rv == 0; i++) {
-        const json_t *keys = json_object_get(survey.nodes[i].tree, "data_keys");
-        if (json_is_null(json_object_get(keys, "current")))
-            rv = cli_fail(EXIT_FAILED,
-                          "nothing was done: the old cluster was encrypted at rest, but the node "
-                          "at %s is not. Set data-key in its logd.ini, and restart it",
-                          ADDRESS_TEXT(&job->cli->nodes[i]));
-    }
-    survey_free(&survey);
-    return rv;
-}
-
 static int bootstrap_cluster(struct restore_job *job)
 {
     struct form_data data = {.level = job->backup.level,
@@ -467,8 +511,7 @@ static int bootstrap_cluster(struct restore_job *job)
                              .choose = restore_choose_nodes,
                              .fill = job->options.dry_run ? NULL : restore_seed,
                              .arg = job};
-    int rv = check_encryption(job);
-    if (rv == 0) rv = restore_layout_plan(job, &data);
+    int rv = restore_layout_plan(job, &data);
     return rv == 0 ? form_filled(job->cli, &job->link, &data) : rv;
 }
 
@@ -489,7 +532,7 @@ static int prepare(struct restore_job *job)
         rv = refill_open(&job->refill, &job->folder,
                          job->options.salvage || job->link.client == NULL);
     if (rv != 0 || job->link.client == NULL) return rv;
-    rv = unfinished_find(job, &job->resuming);
+    rv = check_nodes(job);
     return rv != 0 || job->resuming ? rv : bootstrap_cluster(job);
 }
 

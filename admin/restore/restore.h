@@ -29,7 +29,8 @@ struct restore_succession {
     struct backup_folder later; /* Another repository with the revocations, if `env` is set. */
     /* The clusters whose heads have stood still in the job's folder and in `later`, or 0. */
     uint64_t silent_cluster, later_silent_cluster;
-    bool is_copy; /* The new cluster replaces none, so it takes over no repository. */
+    bool is_unsure; /* --salvage has overridden nodes that may be running, so it takes over none. */
+    bool is_copy;   /* The new cluster replaces none, so it takes over no repository. */
 };
 
 struct restore_job {
@@ -50,6 +51,7 @@ struct restore_job {
     size_t segments_count; /* How many segments of the continuous backup are used. */
     bool mixed;            /* The partitions do not all come from one backup manifest. */
     bool was_encrypted;    /* The old cluster was encrypted at rest. */
+    bool has_settings;     /* The backup has readable settings. */
     bool resuming;         /* The nodes hold an interrupted restore. */
     struct offline *nodes; /* The open folders of surviving nodes. Owned. */
     unsigned nodes_count;
@@ -81,6 +83,8 @@ void restore_close(struct restore_job *job);
 /* Select a backup in `folder` according to the options, and make it the source of every
  * partition. */
 MUST_CHECK int restore_plan_backup(struct restore_job *job, const char *folder);
+/* Call restore_require_silence. That takes a while for a repository, so first check the nodes. */
+MUST_CHECK int restore_await_silence(struct restore_job *job, const struct backup_folder *folder);
 /* Check the plan, and set parts_count. The next two functions do this themselves. */
 MUST_CHECK int restore_plan_finish(struct restore_job *job);
 /* Create the cluster, or resume an interrupted restore. */
@@ -97,8 +101,7 @@ MUST_CHECK int restore_require_silence(struct restore_job *job, const struct bac
  * the other machines do until they get the new recovery file. */
 MUST_CHECK int restore_require_former_silence(struct restore_job *job, uint64_t cluster);
 /* Fail if most nodes of `map` respond as members of its cluster. */
-MUST_CHECK int restore_require_majority_lost(const struct restore_job *job,
-                                             const struct identity *map);
+MUST_CHECK int restore_require_majority_lost(struct restore_job *job, const struct identity *map);
 
 /* ---- result.c ---- */
 

@@ -121,8 +121,18 @@ static void result_print(const struct restore_job *job)
         printf(
             "this is a real cluster, whose front-ends notify users and delete files in S3; to test "
             "a backup, use `parley restore --drill`\n");
-    else
-        printf("next: restart the front-ends, and check `parley status`\n");
+}
+
+static void next_steps_print(const struct restore_job *job)
+{
+    if (job->succession.is_copy) return;
+    if (job->has_settings)
+        output_text(
+            "the backup also has the old settings and secrets, which these machines may "
+            "need: `parley backup settings FOLDER DIR` extracts them\n");
+    output_text(
+        "next: restart the front-ends, run `parley backup init` with the recovery file and "
+        "start the backup service on each machine, and check `parley status`\n");
 }
 
 /* Warn about problems with cold history. The warnings go to stderr, even with --json. */
@@ -183,6 +193,7 @@ json_t *restore_report(struct restore_job *job)
                 "parley: warning: the revocations lack the new text of %" PRIu64
                 " edited message%s, which now say so, or were deleted if they were encrypted\n",
                 PLURAL(job->redone.lost_edits_count));
+    next_steps_print(job);
     return refill_json(&job->refill, result_json(job));
 }
 
@@ -207,6 +218,8 @@ json_t *restore_report_plan(const struct restore_job *job)
     output_text("nothing was changed; %s\n",
                 job->link.client == NULL ? "add --nodes to check the new nodes too"
                 : job->resuming          ? "the nodes would continue an interrupted restore"
-                                         : "the nodes are ready");
+                                         : "the new nodes are ready");
+    output_text(
+        "a dry run does not check that the old cluster has stopped, which a restore requires\n");
     return plan_json(job);
 }

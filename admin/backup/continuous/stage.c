@@ -5,7 +5,13 @@
 #include "admin/backup/continuous/stage.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
 #include <stdlib.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
 
 #include "admin/backup/chain.h"
 #include "log/store/backup_merge.h"
@@ -14,6 +20,7 @@ enum {
     MERGES_BYTES_MAX = 128 << 20,
     /* A run is compressed, so its rows can take many times this size. */
     MERGED_RUN_BYTES_MAX = 512 << 10,
+    UNLOCKED_S = 10, /* A folder is not locked yet when it is created. */
 };
 
 struct stage {
@@ -34,11 +41,34 @@ static int fail_temporary(const struct stage *stage, int err)
                                stage->folder->staged, err_text(err));
 }
 
+/* Delete the temporary folders of this user's processes that were killed. */
+static void remove_abandoned(struct task *task, const char *parent)
+{
+    glob_t found;
+    if (glob(task_format(task, "%s/parley-restore-??????", parent).data, 0, NULL, &found) != 0)
+        return;
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        struct stat facts;
+        int fd = open(found.gl_pathv[i], O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+        if (fd < 0) continue;
+        if (fstat(fd, &facts) == 0 && facts.st_uid == geteuid() &&
+            facts.st_mtime + UNLOCKED_S < time(NULL) && flock(fd, LOCK_EX | LOCK_NB) == 0)
+            (void)cli_remove_tree(found.gl_pathv[i]);
+        close(fd);
+    }
+    globfree(&found);
+}
+
 static int make_folder(struct backup_folder *folder)
 {
     const char *parent = folder_temporary();
     snprintf(folder->staged, sizeof(folder->staged), "%s/parley-restore-XXXXXX", parent);
-    if (mkdtemp(folder->staged) != NULL) return 0;
+    remove_abandoned(folder->link->task, parent);
+    if (mkdtemp(folder->staged) != NULL &&
+        (folder->staged_fd = open(folder->staged, O_RDONLY | O_DIRECTORY | O_CLOEXEC)) >= 0) {
+        (void)flock(folder->staged_fd, LOCK_EX | LOCK_NB);
+        return 0;
+    }
     folder->staged[0] = '\0';
     return cli_fail(EXIT_FAILED, "cannot create a temporary folder in %s: %s. Set TMPDIR", parent,
                     strerror(errno));

@@ -147,15 +147,30 @@ static const char *newest_of(json_t *names)
     return newest;
 }
 
+/* List the heads in `names`, and read the newest. *head is unchanged if there is none, or after an
+ * error. Returns 0 or an ERR_*. */
+static int load_newest(const struct backup_folder *folder, json_t *names, struct head_content *head)
+{
+    int err = list_into(folder, path_of(folder, ""), names);
+    const char *newest = newest_of(names);
+    return err == 0 && newest != NULL ? load(folder, newest, head) : err;
+}
+
+static int replace_all(const struct backup_folder *folder, json_t *names, uint64_t renewal_ms,
+                       const struct identity *map)
+{
+    int rv = head_store(folder, renewal_ms, map, &(struct repository_head){0});
+    int err = rv == 0 ? delete_all(folder, names) : 0;
+    return err == 0 ? rv : folder_fail(folder, path_of(folder, ""), err);
+}
+
 int head_list_nodes(const struct backup_folder *folder, const struct identity *map,
                     bool has_service)
 {
     struct task *task = folder->link->task;
     json_t *names = db_json(task, json_object());
     struct head_content head = {0};
-    int err = list_into(folder, path_of(folder, ""), names);
-    const char *newest = newest_of(names);
-    if (err == 0 && newest != NULL) err = load(folder, newest, &head);
+    int err = load_newest(folder, names, &head);
     /* A head that is gone has just been renewed. */
     if (err == ERR_NOT_FOUND) return 0;
     if (err != 0 && !folder_is_damage(folder, err))
@@ -163,10 +178,16 @@ int head_list_nodes(const struct backup_folder *folder, const struct identity *m
     if (head.cluster == map->cluster &&
         (head.renewal_ms > 0 || slice_equal(head.nodes, addresses_of(task, map))))
         return 0;
-    int rv =
-        head_store(folder, has_service ? DEFAULT_RENEWAL_MS : 0, map, &(struct repository_head){0});
-    err = rv == 0 ? delete_all(folder, names) : 0;
-    return err == 0 ? rv : folder_fail(folder, path_of(folder, ""), err);
+    return replace_all(folder, names, has_service ? DEFAULT_RENEWAL_MS : 0, map);
+}
+
+int head_pass_on(const struct backup_folder *root, const struct identity *map)
+{
+    json_t *names = db_json(root->link->task, json_object());
+    struct head_content head = {0};
+    int err = load_newest(root, names, &head);
+    if (err != 0 && !folder_is_damage(root, err)) return folder_fail(root, path_of(root, ""), err);
+    return replace_all(root, names, err == 0 ? head.renewal_ms : DEFAULT_RENEWAL_MS, map);
 }
 
 /* Set *advanced as soon as there is a head or a segment that `names` lacks. With neither a lease
@@ -225,10 +246,8 @@ int head_require_silence(const struct backup_folder *folder, const char *advice,
     json_t *names = db_json(folder->link->task, json_object());
     bool advanced = false;
     series_leave_month(&root);
-    int err = list_into(&root, path_of(&root, ""), names);
-    const char *newest = newest_of(names);
-    if (err == 0 && newest != NULL) err = load(&root, newest, &head);
-    *had_lease = newest != NULL && head.renewal_ms > 0;
+    int err = load_newest(&root, names, &head);
+    *had_lease = newest_of(names) != NULL && head.renewal_ms > 0;
     int rv = err == 0 && !*had_lease && repository_exists(&root) ? assume_head(&root, &head) : 0;
     if (rv != 0) return rv;
     if (err == 0 || folder_is_damage(&root, err)) err = watch(&root, &head, names, &advanced);

@@ -29,6 +29,9 @@ MUST_CHECK int head_store(const struct backup_folder *folder, uint64_t renewal_m
  * `has_service` is set: it then stands in for a lease that was lost with the repository's files. */
 MUST_CHECK int head_list_nodes(const struct backup_folder *folder, const struct identity *map,
                                bool has_service);
+/* Replace the head of the repository `root` with one for its new owner, which has the nodes of
+ * `map`. The interval stays the same. */
+MUST_CHECK int head_pass_on(const struct backup_folder *root, const struct identity *map);
 /* Whether the head can be read back. This prints nothing. */
 bool head_is_stored(const struct backup_folder *folder, const struct repository_head *head);
 /* Fail if a cluster still writes to the repository that has `folder`. With a lease, this takes one

@@ -217,7 +217,10 @@ static int take_over(const struct init *init, const char *problem)
     if (!is_foreign) return 0;
     struct identity *writer = task_alloc(init->task, sizeof(*writer));
     rv = head_require_silence(&init->folder, "Use another folder", writer, &(bool){false});
-    return rv != 0 ? rv : ownership_require_majority_lost(init->cli, writer, "Use another folder");
+    return rv != 0
+               ? rv
+               : ownership_require_majority_lost(init->cli, writer, "Use another folder",
+                                                 "Stop those nodes, or use another folder", NULL);
 }
 
 /* Only a machine that uses the cluster's current repository can leave a pointer there. */
@@ -353,13 +356,12 @@ static int save_identity(struct init *init)
     struct repository *new = &init->repository;
     const char *successor = NULL;
     if (new->id == 0) new->id = env_random(init->task->env) >> 1 | 1;
-    new->cluster = client_cluster(init->task->client);
     new->keep = thinning_stored_text(init->task, &init->rules);
-    bool owned = old.cluster == new->cluster;
-    int rv = owned || old.cluster == 0 ? 0 : ownership_end(&init->folder, old.cluster);
+    bool owned = old.cluster == client_cluster(init->task->client);
+    int rv = owned ? 0 : ownership_take(init->cli, &init->folder, new);
     /* If the backups return to an earlier folder, a new identity cancels its pointer. */
     if (rv == 0 && owned) rv = successor_read(&init->folder, &successor);
-    if (rv == 0 && (!owned || strcmp(old.keep, new->keep) != 0 || successor != NULL))
+    if (rv == 0 && owned && (strcmp(old.keep, new->keep) != 0 || successor != NULL))
         rv = repository_save(&init->folder, new);
     return rv != 0 ? rv : record_repository(init, owned && init->last_writer != 0);
 }

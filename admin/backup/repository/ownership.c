@@ -29,7 +29,7 @@ int ownership_is_lost(const struct backup_folder *root, uint64_t cluster, bool *
                : folder_fail(root, path, err);
 }
 
-int ownership_end(const struct backup_folder *root, uint64_t cluster)
+static int mark_lost(const struct backup_folder *root, uint64_t cluster)
 {
     bool lost;
     const char *path = marker_path(root, cluster);
@@ -40,6 +40,32 @@ int ownership_end(const struct backup_folder *root, uint64_t cluster)
     return err == 0 ? 0 : folder_fail(root, path, err);
 }
 
+int ownership_take(const struct cli *cli, const struct backup_folder *root,
+                   struct repository *repository)
+{
+    struct cli nodes = *cli;
+    struct survey survey;
+    const uint64_t owner = repository->cluster;
+    repository->cluster = client_cluster(root->link->client);
+    int rv = owner == 0 || owner == repository->cluster ? 0 : mark_lost(root, owner);
+    if (rv == 0 && owner != repository->cluster) rv = repository_save(root, repository);
+    if (rv != 0 || owner == 0) return rv;
+    rv = survey_ask(&nodes, &survey);
+    if (rv != 0) return rv;
+    rv = survey.map.cluster == repository->cluster
+             ? head_pass_on(root, &survey.map)
+             : cli_fail(EXIT_FAILED, "cannot read the cluster map: check `parley status`");
+    survey_free(&survey);
+    return rv;
+}
+
+/* Whether something has accepted the connection, but will not say which cluster it belongs to. */
+static bool is_refusal(int err)
+{
+    return err == ERR_TLS || err == ERR_TLS_OFF || err == ERR_TLS_ONLY || err == ERR_CERT ||
+           err == ERR_CERT_TIME || err == ERR_ROLE || err == ERR_VERSION;
+}
+
 static bool is_new_node(const struct cli *cli, const struct env_address *address)
 {
     for (unsigned i = 0; i < cli->nodes_count; i++)
@@ -48,7 +74,7 @@ static bool is_new_node(const struct cli *cli, const struct env_address *address
 }
 
 int ownership_require_majority_lost(const struct cli *cli, const struct identity *map,
-                                    const char *advice)
+                                    const char *advice, const char *unsure_advice, bool *is_unsure)
 {
     struct cli old = {.tls = cli->tls, .pinned = map->cluster};
     struct survey survey;
@@ -58,38 +84,57 @@ int ownership_require_majority_lost(const struct cli *cli, const struct identity
     if (old.nodes_count == 0) return 0;
     int rv = survey_ask(&old, &survey);
     if (rv != 0) return rv;
-    unsigned running = 0;
-    for (unsigned i = 0; i < old.nodes_count; i++)
+    unsigned running = 0, refusing = 0, last = 0;
+    for (unsigned i = 0; i < old.nodes_count; i++) {
         running += survey.nodes[i].tree != NULL && survey.nodes[i].cluster == map->cluster &&
                    json_object_get(survey.nodes[i].tree, "superseded") == NULL;
+        if (!is_refusal(survey.nodes[i].err)) continue;
+        refusing++;
+        last = i;
+    }
+    const int err = survey.nodes[last].err;
     survey_free(&survey);
-    if (2 * running <= map->nodes_count) return 0;
-    return cli_fail(EXIT_FAILED,
-                    HEAD_RUNNING ", and may have newer data: %u of its %u nodes respond. %s",
-                    running, map->nodes_count, advice);
+    if (2 * running > map->nodes_count)
+        return cli_fail(EXIT_FAILED,
+                        HEAD_RUNNING ", and may have newer data: %u of its %u nodes respond. %s",
+                        running, map->nodes_count, advice);
+    if (2 * (running + refusing) <= map->nodes_count) return 0;
+    if (is_unsure == NULL)
+        return cli_fail(EXIT_FAILED,
+                        "nothing was done, because a cluster may be running: %u of its %u nodes "
+                        "accept connections, but the one at %s cannot be asked (%s). %s",
+                        running + refusing, map->nodes_count, ADDRESS_TEXT(&old.nodes[last]),
+                        err_text(err), unsure_advice);
+    *is_unsure = true;
+    return 0;
 }
 
-void ownership_inherit(const struct backup_folder *folder, uint64_t predecessor)
+void ownership_inherit(const struct cli *cli, const struct backup_folder *folder,
+                       uint64_t predecessor)
 {
     struct backup_folder root = *folder;
     struct repository repository;
     const char *successor = NULL;
-    if (predecessor == 0) return;
+    if (folder->env == NULL) return;
     series_leave_month(&root);
+    if (!repository_exists(&root)) return;
     int rv = repository_load(&root, &repository);
     /* A new identity would cancel the pointer to the newer repository. */
     if (rv == 0) rv = successor_read(&root, &successor);
-    if (rv == 0 && (repository.cluster != predecessor || successor != NULL)) return;
-    repository.cluster = client_cluster(folder->link->client);
-    if (rv == 0) rv = ownership_end(&root, predecessor);
-    if (rv == 0) rv = repository_save(&root, &repository);
-    if (rv == 0)
+    if (rv == 0 && successor != NULL) return;
+    /* An interrupted restore may have taken it already. */
+    bool may_take = rv == 0 && repository.cluster != 0 &&
+                    (repository.cluster == predecessor ||
+                     repository.cluster == client_cluster(folder->link->client));
+    if (may_take && ownership_take(cli, &root, &repository) == 0)
         output_note("parley: the repository %s now belongs to the new cluster\n", root.path);
     else
         fprintf(stderr,
-                "parley: warning: to continue the backups in %s, run `parley backup init` with "
-                "permission to write there\n",
-                root.path);
+                "parley: warning: the new cluster has not taken over the repository %s, because "
+                "%s. To continue the backups there, run `parley backup init`\n",
+                root.path,
+                rv != 0 || may_take ? "of the error above"
+                                    : "nothing there proves that its owner has stopped");
 }
 
 int ownership_stop_if_lost(const struct backup_folder *folder, const struct repository *repository,

@@ -11,19 +11,25 @@
 #include "admin/backup/repository/repository.h"
 #include "raft/wire/identity.h"
 
-/* Record for good that `cluster` no longer owns the repository, or read that record. Call
- * ownership_end only after the head has stood still. A take-over by version 0.5 left no record,
- * because it may have been a rehearsal. */
-MUST_CHECK int ownership_end(const struct backup_folder *root, uint64_t cluster);
+/* Make the connected cluster, whose nodes `cli` lists, the owner of the repository `root`. Record
+ * for good that any other owner has lost it, and list the new nodes in the head. Call this only
+ * after the head has stood still. */
+MUST_CHECK int ownership_take(const struct cli *cli, const struct backup_folder *root,
+                              struct repository *repository);
+/* Read that record. A take-over by version 0.5 left none, because it may have been a rehearsal. */
 MUST_CHECK int ownership_is_lost(const struct backup_folder *root, uint64_t cluster, bool *lost);
-/* Fail if most nodes of `map` respond as members of its cluster. The nodes of `cli` are left out.
- * The error ends with `advice`. */
+/* Fail if most nodes of `map` respond as members of its cluster, or may be members because they
+ * refuse this machine, as with another certificate authority. In the latter case, *is_unsure is set
+ * instead, unless it is NULL. The nodes of `cli` are left out. The error ends with `advice`, and in
+ * the latter case with `unsure_advice`. */
 MUST_CHECK int ownership_require_majority_lost(const struct cli *cli, const struct identity *map,
-                                               const char *advice);
+                                               const char *advice, const char *unsure_advice,
+                                               bool *is_unsure);
 /* Give the repository that has `folder` to the connected cluster, if `predecessor` owns it and has
- * not moved its backups elsewhere. A failure only causes a warning, because a restore needs no
- * permission to write. */
-void ownership_inherit(const struct backup_folder *folder, uint64_t predecessor);
+ * not moved its backups elsewhere, and say who owns it. A failure only causes a warning, because a
+ * restore needs no permission to write. */
+void ownership_inherit(const struct cli *cli, const struct backup_folder *folder,
+                       uint64_t predecessor);
 /* If a restored cluster has taken the repository from the connected one, stop the `nodes_count`
  * nodes of the folder's link, and fail. */
 MUST_CHECK int ownership_stop_if_lost(const struct backup_folder *folder,

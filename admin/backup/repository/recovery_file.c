@@ -102,10 +102,11 @@ int recovery_file_open(struct task *task, const char **name, struct folder_optio
     if (file == NULL && settings_text(*name, task_secret_buf(task), why) != 0)
         return cli_fail(EXIT_USAGE, "%s", why);
     if (file == NULL)
-        return cli_fail(EXIT_USAGE,
-                        "%s is neither a folder nor a complete recovery file, which `parley backup "
-                        "init` writes",
-                        *name);
+        return cli_fail(
+            EXIT_USAGE,
+            "%s is neither a folder nor a complete recovery file, which `parley backup "
+            "init` writes. If it is a key, name the backup's folder too: FOLDER --key %s",
+            *name, *name);
     for (const struct command_option *option = FOLDER_OPTIONS; option->name != NULL; option++) {
         const char **field = field_of(options, option);
         /* The login may have been replaced since the file was written. */

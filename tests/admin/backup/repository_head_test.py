@@ -1,4 +1,5 @@
 """A restore never competes with a living cluster, and the backup service refills a repository that has lost files."""
+import json
 import os
 import shutil
 import threading
@@ -62,6 +63,61 @@ class Folder(Machine, MonthlyCase):
         self.parley("restore", "--nodes", at(2)).want("its node responds", 1, ALIVE, "1 of its 1 nodes")
         self.cluster.init(at(2), "--partitions", 1)
         cli("backup", "init", "--yes", env=on_machine_of(2)).want("nor is it robbed", 1, "1 of its 1 nodes")
+
+    def test_nodes_that_refuse_this_machine_may_be_alive(self):
+        self.writer.kill()
+        self.stop()
+        self.cluster.certificates(Path("ours"), 1)
+        self.cluster.certificates(Path("theirs"), 2)
+        self.cluster.node(1, **self.cluster.tls("node1", "ours"))
+        self.cluster.node(2, **self.cluster.tls("node2", "theirs"))
+        tls = "--cluster-cert", "theirs/anna.pem", "--cluster-ca", "theirs/ca.pem"
+        self.parley("restore", "--nodes", at(2), *tls).want("another authority", 1, "may be running", "--salvage")
+        salvaged = self.parley("restore", "--nodes", at(2), "--salvage", *tls)
+        salvaged.want("it can be overridden", 0, "may still be running", "has not taken over")
+        self.cluster.wipe(1, 2)
+        self.cluster.node(1, **self.cluster.tls("node1", "theirs"))
+        self.parley("restore", "--nodes", at(1), *tls).want("a machine rebuilt at the old address", 0, "now belongs")
+
+    def test_a_restored_cluster_is_protected_before_its_service_has_run(self):
+        self.writer.kill()
+        self.stop()
+        self.cluster.start(2, 3)
+        self.parley("restore", "--nodes", at(2)).want("the first restore", 0, "backup settings", "next: ")
+        self.parley("restore", "--nodes", at(3)).want("a second one", 1, ALIVE, "1 of its 1 nodes")
+        occupied = self.parley("restore", "--nodes", at(2)).want("the same one again", 1, "already belongs")
+        self.assertNotIn("watching", occupied.out)
+        self.cluster.stop(2)
+        self.parley("restore", "--nodes", at(3)).want("once it is dead", 0, "now belongs")
+
+    def test_lost_settings_are_noticed_and_saved_again(self):
+        self.writer.kill()
+        for path in Path("backups").glob("*/*.settings"):
+            path.unlink()
+        for words in ["backup", "verify"], ["restore", "--dry-run"], ["backup", "settings", "backups", "out"]:
+            self.parley(*words).want("the settings are gone", 1, ".settings: not found", "--salvage")
+        abandoned = Path("parley-restore-killed")
+        abandoned.mkdir()
+        os.utime(abandoned, (0, 0))
+        self.parley("restore", "--dry-run", "--salvage").want("a restore is still possible", 0, "are lost")
+        self.assertFalse(abandoned.exists(), "what a killed restore has left is deleted")
+        self.parley("backup").ok()
+        self.parley("backup", "verify").ok()
+
+    def test_common_mistakes_get_advice(self):
+        self.writer.kill()
+        saved = Path("etc/recovery.json").read_text()
+        key = json.loads(saved)["key-hex"]
+        Path("mistyped").write_text(saved.replace(key, "78" + key[2:]))
+        Path("moved").write_text(saved.replace("/backups", "/gone"))
+        for words, code, advice in (
+                ("restore mistyped --dry-run", 1, "key in the recovery file"),
+                ("restore moved --dry-run", 1, "FOLDER --key moved"),
+                ("restore etc/parley.ini --dry-run", 2, "FOLDER --key etc/parley.ini"),
+                ("restore backups --supersede", 2, "every restore supersedes"),
+                ("backup --every 3600", 2, "parley backup continuous"),
+                ("backup continuous backups --key k", 2, "parley backup init")):
+            self.parley(*words.split()).want(words, code, advice)
 
     def test_the_repository_passes_to_the_restored_cluster_and_the_old_one_stops(self):
         self.writer.kill()

@@ -150,7 +150,7 @@ class Series(MonthlyCase):
         cli("backup", "other", "--key", "a").ok()
         self.init_repository("backups", "--key", "b")
         os.rename("other", time.strftime("backups/%Y-%m", time.gmtime()))
-        self.parley("backup").want("it is not overwritten", 1, "--key does not match")
+        self.parley("backup").want("it is not overwritten", 1, "the key in the recovery file does not match")
         self.assertEqual(self.parley("backup", "verify", Path("backups", *folders()), "--key", "a").code, 0)
 
     def test_nothing_is_forgotten_while_the_newest_backup_lacks_a_file(self):

@@ -59,13 +59,19 @@ def check_cluster_is_lost(folder: Path) -> None:
 
 
 def restore_settings(source: list[str], place: str, backup_dir: str | None = None, *,
-                     has_floating_address: bool = False) -> None:
+                     has_floating_address: bool = False, salvage: bool = False) -> None:
     """Take the settings and secrets from the backup at `place`, if it has any."""
     draft = STATE / "restored-settings"
     shutil.rmtree(draft, ignore_errors=True)
     draft.mkdir(mode=0o700)
     try:
-        run("parley", "backup", "settings", source[0], draft, *source[1:])
+        try:
+            run("parley", "backup", "settings", source[0], draft, *source[1:])
+        except Failure as failure:
+            if not salvage:
+                raise
+            run("parley", "backup", "list", *source)  # A wrong key or folder is not damage.
+            print(f"Warning: {failure}")
         if not all((draft / name).exists() for name in ("logd.ini", "chatd.ini", "parley.ini")):
             print("Warning: the backup has no settings files, so this machine gets new ones. Check `parley config "
                   "get` afterward, and set what is missing, such as LDAP and email.")
@@ -119,7 +125,7 @@ def prepare_restore(options: argparse.Namespace, scratch: Path) -> list[str]:
     if place != options.restore and options.s3_login:
         source += ["--s3-login", options.s3_login]
     if not CLUSTER_ID.exists():
-        restore_settings(source, place, options.backup_dir,
+        restore_settings(source, place, options.backup_dir, salvage=options.salvage,
                          has_floating_address=options.floating_address not in (None, "none"))
         if not BACKUP_KEY.exists():
             write_content(BACKUP_KEY, content(key))
