@@ -12,8 +12,9 @@ class Overlap(OneNodeCase):
     def start_restore(self, name):
         """Return a restore that has begun to send its partition, and has then been paused."""
         (rows,) = Path("backup").absolute().glob("*.rows")
+        # The first two reads look for the old cluster's map and members.
         restore = self.cluster.spawn(name, "strace", "-Dfqq", "-P", rows, "-e", "openat",
-                                     "-e", "inject=openat:signal=STOP:when=1",
+                                     "-e", "inject=openat:signal=STOP:when=3",
                                      BUILD / "parley", "restore", "backup", "--nodes", at(1))
         restore.says("stopped by SIGSTOP")
         self.assertTrue((self.cluster.folder(1) / "part-000").exists())
