@@ -356,10 +356,9 @@ static int look_up_by_email(struct rpc *rpc, struct slice bot, struct slice addr
 }
 
 /* Set *bot to the token's bot. Returns ERR_PERM unless the token belongs to an active bot. */
-static int authenticate(struct rpc *rpc, struct slice token, struct slice *bot)
+static int authenticate(struct rpc *rpc, struct slice token, bool posts, struct slice *bot)
 {
-    /* All of CHAT_METHODS only post. */
-    struct permit permit = {.credential = {.kind = CREDENTIAL_BROWSER, .accept_post_only = true}};
+    struct permit permit = {.credential = {.kind = CREDENTIAL_BROWSER, .accept_post_only = posts}};
     struct slice secret;
     if (!cookie_read(token, bot, &secret) || !id_is_bot(*bot)) return ERR_PERM;
     secret_hash(secret, permit.credential.mark);
@@ -375,14 +374,14 @@ static int serve(struct rpc *rpc, const struct api_args *args)
     if (slice_starts_nocase(rpc->http->authorization, BEARER))
         token = slice_from(rpc->http->authorization, strlen(BEARER));
     if (token.len == 0) return refuse(rpc, "not_authed");
-    int err = authenticate(rpc, token, &bot);
+    bool is_lookup = strcmp(method, "users.lookupByEmail") == 0;
+    int err = authenticate(rpc, token, !is_lookup, &bot); /* The other methods only post. */
     if (err == ERR_PERM) return refuse(rpc, "invalid_auth");
     if (err != 0) return respond(rpc, 503, 0, "service_unavailable");
     if (strcmp(method, "auth.test") == 0) return describe_bot(rpc, bot);
     size_t i = 0;
     while (i < ARRAY_COUNT(CHAT_METHODS) && strcmp(method, CHAT_METHODS[i].name) != 0)
         i++;
-    bool is_lookup = strcmp(method, "users.lookupByEmail") == 0;
     if (i == ARRAY_COUNT(CHAT_METHODS) && !is_lookup) return refuse_method(rpc, method);
     if (!rate_hook(rpc->worker, bot, &fault)) return respond(rpc, 429, RETRY_MS, "ratelimited");
     if (is_lookup) return look_up_by_email(rpc, bot, args->email);

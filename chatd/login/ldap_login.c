@@ -54,7 +54,9 @@ static int check_old_password(struct arrival *arrival, struct slice user)
     if (!rate_login(rpc->worker, 0, account_key(rpc->task, "#", arrival->entry.id), &fault))
         return rpc_refuse(rpc, fault);
     int err = throttle_count(rpc->task, &guess);
-    return err != 0 ? err : password_verify(rpc, user, 0, arg_text(rpc->args, "old"), guess.hash);
+    return err != 0
+               ? err
+               : password_verify(rpc, user, 0, arg_text(rpc->args, "link_password"), guess.hash);
 }
 
 /* Set *user to the holder that the request proves to be the person's, by its password or an emailed
@@ -67,7 +69,7 @@ static int check_proof(struct arrival *arrival, const struct address_holders *ho
     struct reset_link link = {.kind = RESET_LINKING};
     struct db_txn *unused; /* Linking invalidates the code. */
     const char *how;
-    if (code.len == 0 && arg_text(rpc->args, "old").len == 0)
+    if (code.len == 0 && arg_text(rpc->args, "link_password").len == 0)
         return rpc_refuse(rpc, (struct fault){.kind = FAULT_UNLINKED});
     int err = code.len > 0 ? reset_link_redeem(rpc->task, code, &link, &unused) : 0;
     if (err != 0)

@@ -45,7 +45,7 @@ export function offerLink(page, company) {
     const link = ({ login, old }) => {
         /** @param {object} more */
         const request = async (more) => {
-            if (company) return withOld(page.request({ ...company, old, ...more }));
+            if (company) return withOld(page.request({ ...company, link_password: old, ...more }));
             await post('login', { login, password: old, ...more });
             return goToProvider('link', { old });
         };

@@ -30,7 +30,7 @@ export function showProfile(app, user, { currentTarget }) {
         render(card(client, user, email, write), dialog);
     };
     client.people.look(user);
-    client.people.email(user).then((address) => {
+    client.people.email(user).then((/** @type {string} */ address) => {
         email = address;
         if (address) draw();
     });

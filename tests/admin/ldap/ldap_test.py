@@ -529,10 +529,12 @@ class OpenLdap(LdapCase):
         secret = eve.do("factor")["secret"]
         first, otp = run("oathtool", "--totp", "--base32", "--window", 1, secret).stdout.split()
         eve.do("factor/enable", secret=secret, otp=first, old=LOCAL)
-        self.assertEqual([attempt("eve"), attempt("eve", old="wrong"), attempt("eve", "wrong", old=LOCAL),
-                          attempt("eve", link=reset_code(eve.id)), attempt("eve", old=LOCAL)],
+        self.assertEqual([attempt("eve"), attempt("eve", link_password="wrong"),
+                          attempt("eve", "wrong", link_password=LOCAL), attempt("eve", link=reset_code(eve.id)),
+                          attempt("eve", link_password=LOCAL)],
                          ["UNLINKED", "DENIED", "AUTH", "RESET", "OTP"])
-        self.assertEqual(Browser().do("login", login="eve", password=PASSWORD, old=LOCAL, otp=otp)["user"], eve.id)
+        linked = Browser().do("login", login="eve", password=PASSWORD, link_password=LOCAL, otp=otp)
+        self.assertEqual(linked["user"], eve.id)
         self.assertEqual([eve.ask("me.get"), attempt("eve@example.test", LOCAL)], ["AUTH"] * 2)
 
     def test_a_guest_who_is_renamed_before_the_first_login_is_a_guest(self):

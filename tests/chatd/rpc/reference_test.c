@@ -858,6 +858,21 @@ static void hear_deleted_groups(void)
     json_decref(ask_ok(&alice, "chat.deleted", json_object()));
 }
 
+/* Only a user with an account sees addresses, so this gives Alice one. */
+static void hear_addresses(void)
+{
+    const struct txn_set sets[] = {
+        {.key = slice_str(USER_ACCOUNT), .value = slice_str("12345678")},
+        {.key = slice_str(LOGIN_NAMES "0123456789abcdef0123456789abcdef"),
+         .value = slice_str("alice@example.org")}};
+    json_decref(ask_ok(&alice, "org.set", fill("{\"domains\":\"example.org\"}")));
+    json_decref(
+        ask_ok(&alice, "admin.set", fill("{\"setting\":\"addresses\",\"value\":\"members\"}")));
+    for (size_t i = 0; i < ARRAY_COUNT(sets); i++)
+        put_attribute(&cluster, "u/alice", sets[i]);
+    json_decref(ask_ok(&alice, "user.get", fill("{\"user\":\"alice\",\"email\":true}")));
+}
+
 static void expect_heard(const char *name, const struct field *field)
 {
     for (; field->name != NULL; field++)
@@ -918,6 +933,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     with_task(&cluster, expect_life_cycles); /* No other test stores as many kinds of data. */
     cr_assert_eq(kill(cluster_pid(&cluster, "chatd", 1), SIGTERM), 0);
     hear_push(&alice, "drain");
+    hear_addresses();
 
     const struct op_row *rows = op_rows(&count);
     for (size_t i = 0; i < count; i++)

@@ -255,6 +255,9 @@ test('members and bots see verified addresses, and guests and applications do no
     assert.equal((await bot.ask('chat.direct', { to: 'Hire@example.org' })).user, hire.id);
     const { user } = await slack.users.lookupByEmail({ email: 'hire@example.org' });
     assert.deepEqual([user.id, user.profile.email], [hire.id, 'hire@example.org']);
+    const poster = await json('bot', 'add', 'Poster', '--scope', 'post');
+    const limited = { email: 'hire@example.org', token: poster.token };
+    await assert.rejects(slack.users.lookupByEmail(limited), /invalid_auth/);
     const reader = await arrive('reader', { email: 'reader@bücher.test' });
     assert.deepEqual(await find(bot, 'reader@bücher.test'), [reader.id]);
     await arrive('reader', { email: 'renamed@example.org' });

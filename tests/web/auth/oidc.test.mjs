@@ -456,7 +456,10 @@ test('while userinfo is down, users log in with the roles that they had', async 
     assert.equal(await logInByHttp('boss'), 'guest');
 });
 
-test('a user who first logged in while userinfo was down gets their name later', async () => {
+test('a user whose first login had no profile gets their name later', async (t) => {
+    const bare = t.mock.method(provider, 'claimsOf', (sub) => ({ sub, groups: ['guests'] }));
+    assert.equal((await (await sessionByHttp('newcomer'))('me.get')).name, 'newcomer');
+    bare.mock.restore();
     const call = await sessionByHttp('newcomer');
     assert.equal((await call('me.get')).name, 'Newcomer at work');
     assert.match(await pages.cluster.parley('user', 'list', 'Newcomer'), /Newcomer at work/);
