@@ -5,7 +5,6 @@
 #include "admin/cli/prompt.h"
 #include "admin/users/people.h"
 #include "chatd/admin/settings.h"
-#include "chatd/live/permit.h"
 
 enum { BLOCKED_NAMES_MAX = 50 };
 
@@ -20,7 +19,7 @@ static const struct command_option FACTOR_OPTIONS[] = {
 
 struct blocked {
     struct task *task;
-    enum factor_policy before, after;
+    bool admins, others; /* Who newly needs a second factor. */
     uint64_t count;
     int err;
 };
@@ -29,8 +28,7 @@ static void print_if_blocked(void *arg, const struct person_view *person)
 {
     struct blocked *blocked = arg;
     bool lacks = false;
-    if (blocked->err == 0 && factor_required(blocked->after, person->admin) &&
-        !factor_required(blocked->before, person->admin))
+    if (blocked->err == 0 && (person->admin ? blocked->admins : blocked->others))
         blocked->err = person_lacks_factor(blocked->task, person, &lacks);
     if (!lacks || ++blocked->count > BLOCKED_NAMES_MAX) return;
     if (blocked->count == 1)
@@ -48,16 +46,16 @@ static int review_blocked(struct cli *cli, const struct org_value *policy)
     const struct org_value *current;
     int err = setting_read(task, &ORG_SETTINGS[SETTING_SECOND_FACTOR], &current);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
-    struct blocked blocked = {task, factor_policy_of(slice_str(current->name)),
-                              .after = factor_policy_of(slice_str(policy->name))};
-    if (blocked.after <= blocked.before) return 0;
+    if (policy <= current) return 0; /* The values are in order of strictness. */
+    struct blocked blocked = {.task = task,
+                              .admins = strcmp(current->name, FACTOR_OPTIONAL) == 0,
+                              .others = strcmp(policy->name, FACTOR_EVERYONE) == 0};
     char after[DIRECTORY_KEY_BYTES + 1] = "", next[sizeof(after)];
-    const struct people_query wanted = {
-        .words = "",
-        .after = after,
-        .limit = PAGE_PEOPLE,
-        .no_bots = true,
-        .list = blocked.after == FACTOR_FOR_ADMINS ? DIRECTORY_ADMINS : 0};
+    const struct people_query wanted = {.words = "",
+                                        .after = after,
+                                        .limit = PAGE_PEOPLE,
+                                        .no_bots = true,
+                                        .list = blocked.others ? 0 : DIRECTORY_ADMINS};
     const struct task_block *mark = task_mark(task);
     do {
         err = people_list(task, &wanted, print_if_blocked, &blocked, next);

@@ -5,7 +5,6 @@
 
 #include "log/base/level.h"
 #include "log/base/pack.h"
-#include "raft/wire/wire.h"
 
 struct slice db_name(struct task *task, const char *prefix, struct slice name)
 {
@@ -317,11 +316,12 @@ int db_decide(struct db_txn *txn)
 int db_changes_nothing(const struct db_txn *txn, bool *nothing)
 {
     const struct txn *all = &txn->txn;
-    struct txn_check checks[WIRE_CHECKS_MAX];
+    enum { CHECKS_MAX = 16 }; /* The most that one query can carry. */
+    struct txn_check checks[CHECKS_MAX];
     unsigned count = 0;
     *nothing = false;
     if (all->records_count + all->erases_count + all->advances_count > 0 ||
-        all->checks_count + all->sets_count > WIRE_CHECKS_MAX)
+        all->checks_count + all->sets_count > CHECKS_MAX)
         return 0;
     for (; count < all->sets_count; count++) {
         const struct txn_set *set = &all->sets[count];

@@ -7,6 +7,7 @@
 
 #include "log/base/codec.h"
 
+/* Whether the table has a sentence for the action. */
 bool audit_action_is_known(struct slice what);
 
 /* `label` returns the text to show for the id of a user or chat. */

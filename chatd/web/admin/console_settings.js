@@ -125,6 +125,7 @@ async function confirmBlocked(client, { stored, chosen }) {
     /** @type {string | undefined} */
     let from;
     for (let pages = 0; pages < BLOCKED_PAGES_MAX && (pages === 0 || from); pages++) {
+        /** @type {{users: typeof blocked, next?: string}} */
         const page = await client.admin.users({ filter, no_factor: true, limit: 100, from });
         blocked.push(...page.users.filter(({ rank }) => stored !== 'admins' || rank !== 'admin'));
         from = page.next;
@@ -152,7 +153,7 @@ async function save({ client }, setting) {
         await setRetention(client, setting, days);
     } else {
         if (key === 'second_factor' && !(await confirmBlocked(client, setting))) return;
-        await client.admin.set(key, chosen).catch((refusal) => {
+        await client.admin.set(key, chosen).catch((/** @type {any} */ refusal) => {
             if (key !== 'second_factor' || !refusal.msg?.startsWith('this would block'))
                 throw refusal;
             throw {
