@@ -100,7 +100,7 @@ class Every(unittest.TestCase):
                                            env={**os.environ, "PATH": path}).split()
 
         self.assertEqual(completed("bench", "ch"), ["chat"])
-        self.assertEqual(completed("cert", ""), ["new", "show", "list", "renew"])
+        self.assertEqual(completed("cert", ""), ["new", "show", "list", "renew", "revoke"])
         self.assertEqual(completed("org", ""), ["profile", "visibility", "notifications", "notify-default",
                                                 "second-factor", "encrypt", "retention"])
         self.assertEqual(completed("backup", "--s3"), ["--s3-endpoint", "--s3-region", "--s3-login"])
