@@ -118,7 +118,13 @@ void sessions_revoke_all(struct db_txn *txn, struct slice rows, int64_t at_ms)
         if (slice_starts(item.key, USER_DEVICE) || slice_starts(item.key, USER_BROWSER))
             db_drop(txn, item.key);
     db_if_version(txn, slice_str(USER_CUT), before.version);
-    db_set(txn, slice_str(USER_CUT), db_time(txn->task, cut_ms));
+    struct buf *cut = task_buf(txn->task);
+    buf_u64(cut, (uint64_t)cut_ms);
+    /* Open connections see USER_CUT before USER_OFF, so an extra byte gives them the cause. */
+    for (unsigned i = 0; i < txn->txn.sets_count; i++)
+        if (slice_is(txn->txn.sets[i].key, USER_OFF) && txn->txn.sets[i].value.len > 0)
+            buf_u8(cut, 1);
+    db_set(txn, slice_str(USER_CUT), buf_bytes(cut));
     db_put(txn, reset_links_invalidate(txn->task));
     /* Cancel any pending attempt to link single sign-on, which could otherwise complete after the
      * logout. */

@@ -392,6 +392,8 @@ static void close_if_revoked(struct session *session, const struct item_view *it
 {
     const struct access *access = &session->access;
     enum refusal refusal = permit_revokes(item, &access->credential, access->version);
+    /* A cutoff with an extra byte is part of a deactivation; see sessions_revoke_all. */
+    if (refusal == REFUSAL_CUT && item->value.len > sizeof(uint64_t)) refusal = REFUSAL_OFF;
     if (refusal != REFUSAL_NONE)
         conn_close(session->conn, CLOSE_TOKEN, refusal_text_for(refusal, session_user(session)));
     else if (slice_equal(item->key, slice_str(USER_BOT)) && item->version > access->version)
