@@ -228,7 +228,7 @@ def check_backup_failover(machines, writer):
     step("backups to a bucket have one writer, and continue without it")
     for machine in machines:
         assert_backup_units(machine)
-        expect(machine.run("parley backup init"), "s3://", "retention: hourly=48,daily=30\n")
+        expect(machine.run("parley backup init"), "s3://", "retention: months=2\n")
 
     def last_takeover(machine):
         found = re.findall(r"^(\S+) .* continuing backup .* in s3:", machine.run(
