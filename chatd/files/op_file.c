@@ -296,10 +296,12 @@ static int op_file_get(struct rpc *rpc)
 {
     struct slice id = arg_text(rpc->args, "id"), chat = arg_text(rpc->args, "c");
     struct file file;
-    /* Uploads and downloads are both authorized by this operation. */
-    if (rpc_session(rpc)->access.post_only && !arg_flag(rpc->args, "upload"))
-        return rpc_fail(rpc, FAULT_DENIED, "%s", refusal_text(REFUSAL_POST_ONLY));
+    bool post_only = rpc_session(rpc)->access.post_only;
     int err = file_id_valid(id) ? file_read(rpc->task, id, &file) : ERR_NOT_FOUND;
+    /* Uploads and downloads are both authorized by this operation. */
+    if (post_only && err == 0 &&
+        (!file_owned(&file, rpc->user) || (file.done && !arg_flag(rpc->args, "upload"))))
+        return rpc_fail(rpc, FAULT_DENIED, "%s", refusal_text(REFUSAL_POST_ONLY));
     if (err == 0) {
         if (chat.len == 0) chat = file.chat;
         err = may_access(rpc, &file, chat, arg_flag(rpc->args, "upload") && !file.done);

@@ -66,6 +66,8 @@ static struct send *read_send(struct session *session, struct op *op, struct arg
     enum event_kind kind = KINDS[arg_choice(args, "k")];
     seq_t re = (seq_t)arg_number(args, "re"), thread = (seq_t)arg_number(args, "th");
     struct chat_pos original = read_original(args);
+    if (original.seq != 0 && session->access.post_only)
+        args_refuse(args, "fwd", "needs a token that may read messages");
     bool needs_body =
         (kind == EVENT_MSG && original.seq == 0) || kind == EVENT_EDIT || kind == EVENT_REACT;
     uint64_t roster = kind_is_encryptable(kind) ? (uint64_t)arg_number(args, "roster") : 0;

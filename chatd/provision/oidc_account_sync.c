@@ -218,3 +218,17 @@ int oidc_account_exclude(struct task *task, const struct front_oidc *settings, s
     lease_put(txn, LEASE_OIDC, leases_end(&own, renewals).at_ms);
     return db_commit(txn);
 }
+
+int oidc_account_prolong(struct task *task, const struct front_oidc *settings, struct slice user,
+                         const struct leases *renewals)
+{
+    struct linked_account account;
+    int err = read_account(task, settings, user, &account);
+    const struct leases own = {.of[LEASE_OIDC] = account.lease};
+    if (err != 0 || !account.lease.renewable ||
+        leases_end(&own, renewals).at_ms > env_wall_ms(task->env) + LEASE_LIFE_MS / 2)
+        return err;
+    struct db_txn *txn = txn_if_unchanged(task, &account);
+    lease_put_renewable(txn, LEASE_OIDC);
+    return db_commit(txn);
+}

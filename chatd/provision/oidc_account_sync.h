@@ -29,4 +29,8 @@ MUST_CHECK int oidc_account_renew(struct oidc_context context, const struct fron
 MUST_CHECK int oidc_account_exclude(struct task *task, const struct front_oidc *settings,
                                     struct slice user, const struct leases *renewals);
 
+/* Renew the lease of a user whom the provider has just confirmed, if it would end soon. */
+MUST_CHECK int oidc_account_prolong(struct task *task, const struct front_oidc *settings,
+                                    struct slice user, const struct leases *renewals);
+
 #endif /* CHATD_PROVISION_OIDC_ACCOUNT_SYNC_H_ */

@@ -197,22 +197,23 @@ static void renew_all(struct task *task, struct oidc_run *run)
     keep_running(task, run);
 }
 
-static void extend_leases(struct task *task, struct oidc_run *run, int64_t confirmed_ms)
-{
-    for (size_t i = 0; i < run->count && run->err == 0; i++) {
-        if (!run->users[i].failed) continue;
-        const struct task_block *mark = task_mark(task);
-        int err = oidc_account_exclude(task, run->settings, slice_str(run->users[i].id),
-                                       &run->worker->org.renewals);
-        task_free_since(task, mark);
-        if (err != ERR_REJECTED) run->err = err;
-    }
-    if (run->err == 0) run->err = lease_renew_all(task, LEASE_OIDC, confirmed_ms);
-}
-
 static bool is_outage(const struct oidc_run *run)
 {
     return run->failed_count * 2 > run->count || run->failed_in_a_row >= FAILURES_MAX;
+}
+
+static void extend_leases(struct task *task, struct oidc_run *run, int64_t confirmed_ms)
+{
+    for (size_t i = 0; i < run->count && run->err == 0; i++) {
+        if (run->users[i].failed == is_outage(run)) continue;
+        const struct task_block *mark = task_mark(task);
+        int err = (is_outage(run) ? oidc_account_prolong : oidc_account_exclude)(
+            task, run->settings, slice_str(run->users[i].id), &run->worker->org.renewals);
+        task_free_since(task, mark);
+        if (err != ERR_REJECTED) run->err = err;
+    }
+    if (run->err == 0 && !is_outage(run))
+        run->err = lease_renew_all(task, LEASE_OIDC, confirmed_ms);
 }
 
 /* Return why leavers are not being found, or NULL. */
@@ -258,8 +259,7 @@ bool oidc_sync(struct task *task, struct worker *worker, bool primary)
     if (run.err == 0) run.err = oidc_groups_wanted(task, &run.needs_groups);
     if (run.err == 0) list_users(task, &run);
     if (run.err == 0 && run.count > 0 && run.oidc != NULL) renew_all(task, &run);
-    if (run.err == 0 && run.count > 0 && !is_outage(&run) && run.oidc != NULL)
-        extend_leases(task, &run, confirmed_ms);
+    if (run.err == 0 && run.count > 0 && run.oidc != NULL) extend_leases(task, &run, confirmed_ms);
     db_unlock(task, &run.lock, 0);
     oidc_groups_close(&run.groups);
     if (run.err != 0) return false;

@@ -6,7 +6,7 @@
  * take that for theft, and revoke it.
  *
  * At the end, the sync renews all leases (chatd/db/lease.h) except those of the users whose request
- * failed. In an outage, it renews none.
+ * failed. If most requests fail, it renews only those of the others, one by one.
  *
  * Thread: the worker's. Tests: tests/web/auth/oidc_sync.test.mjs.
  * Bounds: REQUESTS_MAX requests at once, and one id in memory for each refresh token. */

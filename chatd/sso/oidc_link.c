@@ -1,6 +1,7 @@
 /* chatd/sso/oidc_link.c -- POST /v1/oidc/link, prepare and unlink; see oidc_link.h. */
 #include "chatd/sso/oidc_link.h"
 
+#include "chatd/accounts/address.h"
 #include "chatd/accounts/browser_session.h"
 #include "chatd/accounts/reauth.h"
 #include "chatd/accounts/reset_link.h"
@@ -95,6 +96,16 @@ int oidc_link_commit(struct rpc *rpc, struct db_txn *txn, const struct account *
     return err;
 }
 
+/* An emailed link can be forwarded, so it links only an identity that has the account's address. */
+static int require_same_address(struct task *task, const struct account *account)
+{
+    struct address_holders holders;
+    int err = address_find_holders(task, account->login, &holders);
+    for (unsigned i = 0; err == 0 && i < holders.count; i++)
+        if (slice_equal(holders.at[i].user, account->user)) return 0;
+    return err != 0 ? err : ERR_NOT_FOUND;
+}
+
 int oidc_link_finish(struct rpc *rpc, const struct account *account, struct slice secret)
 {
     struct task *task = rpc->task;
@@ -110,6 +121,9 @@ int oidc_link_finish(struct rpc *rpc, const struct account *account, struct slic
     /* If a browser session started linking, it must still be logged in. */
     if (reader_left(&value) > 0)
         db_if_present(txn, db_name(task, USER_BROWSER, read_slice(&value, AUTH_MARK_BYTES)));
+    else
+        err = require_same_address(task, account);
+    if (err != 0) return err;
     db_if_version(txn, slice_str(USER_LINKING), item.version);
     db_if_absent(txn, slice_str(USER_OFF));
     db_drop(txn, slice_str(USER_LINKING));
@@ -132,13 +146,15 @@ static int keep_login_method(struct rpc *rpc, struct db_txn *txn)
     return 0;
 }
 
-/* Otherwise, a user who is about to leave could keep their password forever. */
+/* Otherwise, a user who is about to leave could keep their password forever. A user can get rid of
+ * their own token, so those of other users count too. */
 static int refuse_if_renewed(struct rpc *rpc, struct db_txn *txn)
 {
     struct item_view token;
     int err = db_get(rpc->task, rpc->user_stream, slice_str(USER_REFRESH_TOKEN), &token);
     db_if_absent(txn, slice_str(USER_REFRESH_TOKEN));
-    if (err != 0 || token.version == 0) return err;
+    if (err != 0 || (token.version == 0 && rpc->worker->org.renewals.of[LEASE_OIDC].until_ms == 0))
+        return err;
     return rpc_fail(rpc, FAULT_DENIED,
                     "your access depends on single sign-on, so only an operator can unlink it");
 }

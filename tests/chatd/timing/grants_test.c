@@ -401,6 +401,10 @@ Test(grants, a_token_that_may_only_post_reads_nothing_and_passes_its_limit_on)
     PARLEY("bot add Builds --chat %s --scope post", group);
     keep_token(token);
     expect_only_posts(token);
+    cr_expect_eq(
+        ask(token, "send", "'c':'%s','key':'f','k':'msg','fwd':{'c':'%s','s':1}", group, group),
+        422);
+    cr_expect_not_null(strstr(said(&response, "msg"), "may read"));
     cr_assert_eq(ask(token, "file.new", "'c':'%s','size':2", group), 200);
     snprintf(head, sizeof(head), "PATCH /v1/files/%s", said(&response, "id"));
     cr_expect_eq(

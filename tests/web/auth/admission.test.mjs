@@ -188,6 +188,9 @@ test('any other account with the address stops the login', async () => {
 test('an emailed link and the second factor link an account, but set no password', async () => {
     const login = 'cleo@example.org';
     const cleo = await cluster.visitor().signIn('login', { login, password });
+    await cluster.visitor().ask('forgot', { login, link: true });
+    const forwarded = await codeMailedTo(login, 'link');
+    assert.equal(await arrive('victim', {}, { link: forwarded }), 'late');
     const { secret } = await cleo.ask('factor');
     const [first, otp] = appCodes(secret);
     await cleo.ask('factor/enable', { secret, otp: first, old: password });

@@ -163,18 +163,24 @@ test('a restore leaves a day to log in again, although it brings back spent toke
     assert.deepEqual(await statuses(zoe), [401]);
 });
 
-test('a user whom the provider never answers for is out after a day', async (t) => {
+test('only users whom the provider never answers for are out after a day', async (t) => {
     const all = [];
     for (const name of ['zoe', 'ada', 'max']) all.push(await bySingleSignOn(name));
+    const failing = new Set(['max']);
     const find = provider.findAccount.bind(provider);
     t.mock.method(provider, 'findAccount', (context, id) => {
-        if (id === 'max') throw new Error('as Dex does for a user who was deleted upstream');
+        if (failing.has(id)) throw new Error('as Dex does for a user who was deleted upstream');
         return find(context, id);
     });
     await until('status warns', async () => /did not confirm 1 of/.test(await status()));
     assert.deepEqual(await statuses(...all), [200, 200, 200]);
     await skipTo('+25h');
     await until('only he is out', async () => `${await statuses(...all)}` === '200,200,401');
+
+    await afterSyncs('zoe');
+    failing.add('ada');
+    await skipTo('+50h');
+    await until('she is still in', async () => `${await statuses(...all)}` === '200,503,401');
 });
 
 test('the sync waits for a provider that limits its rate', async () => {
