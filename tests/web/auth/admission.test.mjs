@@ -191,6 +191,7 @@ test('an emailed link and the second factor link an account, but set no password
     await cluster.visitor().ask('forgot', { login, link: true });
     const forwarded = await codeMailedTo(login, 'link');
     assert.equal(await arrive('victim', {}, { link: forwarded }), 'late');
+    mailbox.mails.length = 0;
     const { secret } = await cleo.ask('factor');
     const [first, otp] = appCodes(secret);
     await cleo.ask('factor/enable', { secret, otp: first, old: password });
