@@ -28,10 +28,10 @@ static struct slice entry_stream(struct task *task, struct slice id)
 
 /* ---- reading ---- */
 
-static const char *const KEYS[] = {USER_MANAGED,    USER_MANAGED_PROFILE, USER_MANAGED_PENDING,
-                                   USER_ACCOUNT,    USER_ERASED,          USER_OFF,
-                                   USER_RANK,       USER_GUEST,           LOGIN_EMAIL,
-                                   USER_LEASE_LDAP, USER_MANAGED_PASSWORD};
+static const char *const KEYS[] = {USER_MANAGED,      USER_MANAGED_PROFILE, USER_MANAGED_PENDING,
+                                   USER_ACCOUNT,      USER_ERASED,          USER_OFF,
+                                   USER_RANK,         USER_GUEST,           LOGIN_EMAIL,
+                                   (USER_LEASE_LDAP), USER_MANAGED_PASSWORD};
 
 static uint64_t aliases_hash(struct slice list)
 {
@@ -508,7 +508,7 @@ int managed_link(struct task *task, const struct managed_account *account,
 int managed_unlink(struct task *task, const struct managed_account *account)
 {
     static const char *const DROPPED[] = {USER_MANAGED, USER_MANAGED_PENDING, USER_PASSWORD,
-                                          LOGIN_EMAIL, USER_LEASE_LDAP};
+                                          LOGIN_EMAIL, (USER_LEASE_LDAP)};
     struct slice user = slice_str(account->user), stream = entry_stream(task, account->id);
     struct db_txn *txn = txn_if_unchanged(task, account);
     for (size_t i = 0; i < ARRAY_COUNT(DROPPED); i++)

@@ -32,8 +32,8 @@ static bool has(const struct linked_account *account, const char *key)
 static int read_account(struct task *task, const struct front_oidc *settings, struct slice user,
                         struct linked_account *account)
 {
-    static const char *const KEYS[] = {USER_LEASE_OIDC, USER_REFRESH_TOKEN, USER_ACCOUNT,
-                                       USER_MANAGED,    USER_OFF,           USER_RANK,
+    static const char *const KEYS[] = {(USER_LEASE_OIDC), USER_REFRESH_TOKEN, USER_ACCOUNT,
+                                       USER_MANAGED,      USER_OFF,           USER_RANK,
                                        USER_GUEST};
     struct store_query query = account_query(task, user, KEYS, ARRAY_COUNT(KEYS));
     int err = db_query(task, &query);
@@ -49,7 +49,7 @@ static int read_account(struct task *task, const struct front_oidc *settings, st
 
 static struct db_txn *txn_if_unchanged(struct task *task, const struct linked_account *account)
 {
-    static const char *const KEYS[] = {USER_LEASE_OIDC, USER_REFRESH_TOKEN};
+    static const char *const KEYS[] = {(USER_LEASE_OIDC), USER_REFRESH_TOKEN};
     struct db_txn *txn = account_txn(task, account->user);
     for (size_t i = 0; i < ARRAY_COUNT(KEYS); i++)
         db_if_version(txn, slice_str(KEYS[i]),

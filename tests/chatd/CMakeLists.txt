@@ -229,6 +229,7 @@ chat_test(audit_log_test parley_chat
 # Plays the client library.
 parley_test(audit_test unit parley_chat
   db/audit_test.c)
+target_link_options(audit_test PRIVATE LINKER:--allow-multiple-definition)
 parley_test(challenge_test unit parley_sim_grid
   accounts/challenge_test.c)
 target_link_libraries(challenge_test PRIVATE parley_chat)

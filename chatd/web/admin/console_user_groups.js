@@ -113,7 +113,8 @@ async function groupDialog(client, saved, handle) {
         t('Save'),
         async (values) => {
             const { about, ldap = '', oidc = '' } = values;
-            const users = ldap || oidc ? undefined : [...new Set([...members, ...(await names.users())])];
+            const users =
+                ldap || oidc ? undefined : [...new Set([...members, ...(await names.users())])];
             if (users && users.length > MEMBERS_MAX) throw new Error(tooMany());
             const typed = handle ?? values.handle.trim().replace(/^[@\uff20]/, '');
             const add = users?.splice(FIELD_USERS_MAX);

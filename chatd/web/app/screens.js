@@ -2,7 +2,6 @@
 
 export { importDialog } from '../admin/import_dialog.js';
 export { inviteDialog } from '../auth/invite.js';
-export { askBeforeLogout, passwordDialog } from '../auth/password.js';
 export { chatMenu } from '../chat/chat_menu.js';
 export { dateDialog } from '../chat/jump_to_date.js';
 export { PinsView } from '../chat/pins.js';
@@ -11,7 +10,6 @@ export { PersonView } from '../details/person.js';
 export { turnOnFromMenu } from '../encryption/chat_switch.js';
 export { InboxView } from '../inbox/inbox_view.js';
 export { LaterView } from '../later/later_view.js';
-export { reportDialog } from '../messages/report.js';
 export { bellMenu } from '../notifications/bell_menu.js';
 export { BrowseView } from '../search/browse_view.js';
 export { SearchView } from '../search/search_view.js';

@@ -9,7 +9,7 @@ import { form, hint, labeled } from '../ui/forms.js';
 import { showDialog } from '../ui/kit.js';
 import { checkBytes, LOGIN_BYTES_MAX } from '../ui/length_limit.js';
 import { confirmAddress } from './confirm_email.js';
-import { known } from './stranded.js';
+import { knownLogin } from './known_login.js';
 import { passkeysWork } from './webauthn.js';
 
 /** @import { Client } from '../../js/client.js' */
@@ -125,7 +125,7 @@ export async function passwordDialog(
     client,
     show = /** @type {import('../ui/kit.js').Show} */ (showDialog),
 ) {
-    if ((await known(client)) === null) return;
+    if ((await knownLogin(client)) === null) return;
     if (client.account.managed) {
         const text = t('To change or reset your company password, contact your IT department.');
         show(t('Login and password'), () => hint(text));

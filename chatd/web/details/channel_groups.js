@@ -37,7 +37,9 @@ export function channelGroupsDialog(client, c) {
     const row = ({ handle, about, count }) => {
         const name = `\u2068@${handle}\u2069`;
         const remove = async () => {
-            const question = t('Remove {name}, and everyone who is here only through it?', { name });
+            const question = t('Remove {name}, and everyone who is here only through it?', {
+                name,
+            });
             if (await confirmDialog(question, t('Remove')))
                 await change('usergroup.unlink', handle);
         };
@@ -61,7 +63,9 @@ export function channelGroupsDialog(client, c) {
         );
     const help = encrypted
         ? t('User groups cannot add people to an encrypted channel.')
-        : t('People join and leave this channel with its user groups. Administrators of the organization can add one.');
+        : t(
+              'People join and leave this channel with its user groups. Administrators of the organization can add one.',
+          );
     const body = () =>
         html`${hint(help)}
             <ul class="members" aria-label=${t('User groups')}>

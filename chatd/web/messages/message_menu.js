@@ -1,13 +1,12 @@
 /* message_menu.js -- the menu of a message. It repeats the actions that a narrow toolbar leaves out. */
 
 import { linkTo } from '../../js/base/ids.js';
-import { withScreens } from '../app/lazy_view.js';
 import { copyText } from '../composer/text_editing.js';
 import { t } from '../i18n/i18n.js';
 import { timerDialog } from '../timers/open.js';
 import { attempt, loaded, toast } from '../ui/dialogs.js';
 import { item, showMenu } from '../ui/menu.js';
-import { mayModerate } from './moderate.js';
+import { mayModerate, openReport } from './moderate.js';
 
 /** Copy a text, or show it where the browser does not let us. @param {string} text */
 export function copySaid(text) {
@@ -65,7 +64,7 @@ export function messageMenu(app, one, row, { reply, quote, edit, pin, save, remo
         [
             item(edit, 'pen', t('Edit'), edit),
             item(moderates, 'smile', t('Reactions and pins'), moderate),
-            item(!row.mine, 'flag', t('Report\u2026'), () => withScreens(({ reportDialog }) => reportDialog(client, one.c, row))),
+            item(!row.mine, 'flag', t('Report\u2026'), () => openReport(client, one.c, row)),
             item(remove, 'bin', t('Delete'), remove, true),
         ],
     );

@@ -1,10 +1,9 @@
 /* moderate.js -- reporting and deleting events other than messages: calls, reactions and pins. */
 
 import { randomId } from '../../js/base/ids.js';
-import { withScreens } from '../app/lazy_view.js';
 import { notTaken } from '../composer/not_taken.js';
 import { t } from '../i18n/i18n.js';
-import { confirmDialog, toast } from '../ui/dialogs.js';
+import { confirmDialog, loaded, toast } from '../ui/dialogs.js';
 import { showMenu } from '../ui/menu.js';
 
 /** @import { Item } from '../ui/menu.js' */
@@ -39,10 +38,12 @@ export function callRowMenu(one, { s, mine }) {
         items.push({
             label: t('Report\u2026'),
             act: () =>
-                withScreens(({ reportDialog }) =>
-                    reportDialog(one.client, one.c, { s, unreadable: true } /* A call has no text. */),
-                ),
+                openReport(one.client, one.c, { s, unreadable: true } /* A call has no text. */),
         });
     if (mine || one.manages) items.push({ label: t('Delete'), act: confirm, danger: true });
     return (event) => showMenu(t('Call'), event, items);
 }
+
+/** @param {Parameters<typeof import('./report.js').reportDialog>} args */
+export const openReport = async (...args) =>
+    (await loaded(import('./report.js')))?.reportDialog(...args);

@@ -83,7 +83,8 @@ class Folder(Machine, MonthlyCase):
         self.set_intervals(verify=2)
         writer = self.start_writer()
         until(lambda: backups() and backups()[0] >= 3)
-        self.assertRegex(writer.out.split("deleted")[0], "(?s)cannot be restored completely.*backup 3 contains.*is intact")
+        self.assertRegex(writer.out.split("deleted")[0],
+                         "(?s)cannot be restored completely.*backup 3 contains.*is intact")
         self.parley("restore", "--dry-run").ok()
 
     def test_an_earlier_restore_point_keeps_later_deletions(self):

@@ -144,7 +144,8 @@ class Paths(unittest.TestCase):
                 ("command", command("command", "add", "ci", "--chat", chat, "--to", SERVER))]
         removals: list[Callable[[str], Path]] = [
             lambda bot: self.api("bot.remove", user=bot), lambda bot: command("bot", "remove", bot),
-            lambda bot: self.api("chat.kick", c=chat, users=[bot]), lambda bot: self.api("chat.ban", c=chat, users=[bot])]
+            lambda bot: self.api("chat.kick", c=chat, users=[bot]),
+            lambda bot: self.api("chat.ban", c=chat, users=[bot])]
         for number, (kind, add) in enumerate(adds):
             for removal in removals[number % 2::2]:
                 self.assertEqual(self.entries(add), [(f"{kind}.add", chat, "ci")])

@@ -37,7 +37,9 @@ const visitChannel = step(false, async (t) => {
     if (!(await t.request(user, 'usergroup.set', { handle, users: ids(users) }))) return;
     t.world.userGroups.set(handle, users);
     for (const op of ['usergroup.link', 'usergroup.unlink'])
-        await t.request(user, op, { handle, c: chat.id }, [], { audit: [ifChanged(true, op, chat.id)] });
+        await t.request(user, op, { handle, c: chat.id }, [], {
+            audit: [ifChanged(true, op, chat.id)],
+        });
     chatSettles(t, chat);
 });
 
