@@ -11,6 +11,7 @@
 #include "admin/backup/at_rest.h"
 #include "admin/backup/chain.h"
 #include "admin/backup/continuous/history.h"
+#include "admin/backup/cut/mixed.h"
 #include "admin/backup/cut/rows_copy.h"
 #include "admin/backup/objects/copy.h"
 #include "admin/backup/remote.h"
@@ -226,6 +227,20 @@ static bool is_off_site(const struct job *job)
     return true;
 }
 
+/* A restore skips a mixed backup, so `parley status` must count from the one that it would use. */
+static void note_consistent_time(const struct job *job, json_t *facts)
+{
+    const struct backup_folder *folder = &job->folder;
+    struct backup used;
+    bool mixed;
+    if (mixed_check(folder, &job->backup, 0, &mixed) != 0 || !mixed ||
+        backup_load(folder->env, folder->path, &folder->key, job->backup.number, &used) != 0)
+        return;
+    if (mixed_avoid(folder, 0, &used, &mixed) == 0 && !mixed)
+        json_object_set_new(facts, "consistent_ms", json_integer(used.time_ms));
+    backup_free(&used);
+}
+
 /* Tell the cluster where the backup is. It is complete even if the cluster cannot record that. */
 static int record_folder(const struct job *job)
 {
@@ -242,6 +257,7 @@ static int record_folder(const struct job *job)
     const char *problem = bucket_rules_problem(&job->folder);
     if (problem != NULL) fprintf(stderr, "parley: warning: %s\n", problem);
     if (problem != NULL) json_object_set_new(facts, "warning", json_string(problem));
+    note_consistent_time(job, facts);
     json_object_set_new(facts, "off_site", json_boolean(is_off_site(job)));
     int rv = erasure_forecast(&job->folder, &rules, job->repository.id != 0, facts);
     int err = repository_record(&job->folder, &job->repository, json_incref(facts));

@@ -16,11 +16,15 @@ static int64_t loss_ms(struct task *task, const json_t *record)
 {
     struct backup_progress *progress = task_alloc(task, sizeof(*progress));
     uint64_t repository = (uint64_t)health_number(record, "repository");
-    int64_t time_ms = health_number(record, "time_ms");
+    int64_t backup_ms = health_number(record, "time_ms");
+    /* A backup without a consistent cut counts only once a segment follows it. */
+    bool mixed = json_object_get(record, "consistent_ms") != NULL;
+    int64_t time_ms = mixed ? health_number(record, "consistent_ms") : backup_ms;
     /* Just after a backup, the segments may still continue the one before it. */
     if (repository != 0 && backup_progress_read(task, repository, progress) == 0 &&
-        (progress->backup_ms == time_ms ||
-         (progress->backup_ms < time_ms && progress->time_ms > time_ms)))
+        (progress->backup_ms == backup_ms
+             ? !mixed || progress->number > 0
+             : progress->backup_ms < backup_ms && progress->time_ms > time_ms))
         time_ms = progress->time_ms;
     return imaxabs(env_wall_ms(task->env) -
                    time_ms); /* A wrong clock must not look like no loss. */

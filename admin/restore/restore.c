@@ -379,6 +379,21 @@ int restore_await_silence(struct restore_job *job, const struct backup_folder *f
     return rv != 0 ? rv : restore_require_silence(job, folder);
 }
 
+static int use_consistent_backup(struct restore_job *job)
+{
+    char time[DATE_TEXT_BYTES];
+    uint64_t number = job->backup.number;
+    date_text(job->backup.time_ms, time);
+    int rv = mixed_avoid(&job->folder, job->options.until_ms, &job->backup, &job->mixed);
+    if (rv == 0 && !job->mixed)
+        fprintf(stderr,
+                "parley: warning: using backup %" PRIu64 ", because backup %" PRIu64
+                " of %s has partitions from different times. To restore its later writes anyway, "
+                "add --salvage\n",
+                job->backup.number, number, time);
+    return rv;
+}
+
 int restore_plan_backup(struct restore_job *job, const char *folder)
 {
     const struct restore_options *options = &job->options;
@@ -393,7 +408,7 @@ int restore_plan_backup(struct restore_job *job, const char *folder)
         rv = mixed_check(&job->folder, backup, options->until_ms, &job->mixed);
     /* A salvage or a recovery wants the latest writes, and has mixed sources anyway. */
     if (rv == 0 && job->mixed && !options->salvage && job->nodes_count == 0)
-        rv = mixed_avoid(&job->folder, options->until_ms, backup, &job->mixed);
+        rv = use_consistent_backup(job);
     bool was_encrypted = false;
     if (rv == 0) rv = at_rest_read(&job->folder, &was_encrypted);
     job->was_encrypted |= was_encrypted;

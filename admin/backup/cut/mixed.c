@@ -7,7 +7,6 @@
 #include <stdlib.h>
 
 #include "admin/backup/continuous/tail.h"
-#include "admin/cli/dates.h"
 #include "chatd/db/db.h"
 
 int mixed_save(const struct backup_folder *folder, const struct backup *backup)
@@ -38,7 +37,6 @@ int mixed_check(const struct backup_folder *folder, const struct backup *backup,
 int mixed_avoid(const struct backup_folder *folder, int64_t until_ms, struct backup *backup,
                 bool *mixed)
 {
-    char time[DATE_TEXT_BYTES];
     uint64_t *numbers;
     unsigned count;
     int err = backup_lists(folder->env, folder->path, &numbers, &count), rv = 0;
@@ -53,11 +51,6 @@ int mixed_avoid(const struct backup_folder *folder, int64_t until_ms, struct bac
             backup_free(&earlier);
             continue;
         }
-        fprintf(stderr,
-                "parley: warning: using backup %" PRIu64 ", because backup %" PRIu64
-                " of %s has partitions from different times. To restore its later writes anyway, "
-                "add --salvage\n",
-                earlier.number, backup->number, date_text(backup->time_ms, time));
         backup_free(backup);
         *backup = earlier;
     }

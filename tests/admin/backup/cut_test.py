@@ -9,6 +9,7 @@ import socket
 import socketserver
 import sys
 import threading
+import time
 from pathlib import Path
 
 from kit import PORT, TESTED, TOP, ClusterCase, Repeating, at, cli, main, until, watch
@@ -105,11 +106,14 @@ class NoCut(ClusterCase):
         os.environ["PARLEY_NODES"] = at(1)
         self.cluster.node(1, listen_client=at(2)).listens(at(2))
         self.cluster.init(at(1), "--partitions", 2)
-        cli("backup", "kept").ok()
+        first_ms = cli("backup", "kept", "--json").ok().json["time_ms"]
         cli("user", "add", "Late", "--url", "https://chat.example").ok()
         self.drops = True
-        for folder in "kept", "only":
+        for folder in "only", "kept":
             cli("backup", folder, build=TESTED).want("no cut", 0, "copied at different times")
+        now_ms = time.time() * 1000
+        (shown,) = cli("status", "--json").json["backups"]
+        self.assertGreaterEqual(shown["loss_ms"] + 1, now_ms - first_ms, "status counts from the consistent backup")
         self.cluster.kill(1)
         self.cluster.start(4, node=1)
         os.environ["PARLEY_NODES"] = RESTORED
