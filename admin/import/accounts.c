@@ -58,6 +58,7 @@ struct match {
     bool replace;
     bool known;   /* The account was not created by an import. */
     bool aliased; /* The account was found by derive_alias. */
+    bool gone;    /* The user has no account yet, and is deactivated in the archive. */
 };
 
 static struct slice derive_id(struct import *import, sqlite3_stmt *person, struct slice email)
@@ -115,12 +116,12 @@ static int find_login(struct task *task, struct slice email, struct slice *id)
 }
 
 /* Like find_login, but also finds an account whose address comes from single sign-on or LDAP.
- * Returns ERR_EXISTS if there are several of those. */
-static int find_owner(struct import *import, struct slice email, struct slice *id)
+ * Can also return the ERR_EXISTS of provided_find. */
+static int find_owner(struct import *import, struct slice email, bool gone, struct slice *id)
 {
     int err = find_login(import->task, email, id);
     if (err != ERR_NOT_FOUND && err != ERR_PERM) return err;
-    int provided = provided_find(import, email, id);
+    int provided = provided_find(import, email, gone, id);
     return provided == ERR_NOT_FOUND ? err : provided;
 }
 
@@ -183,7 +184,7 @@ static bool reserve(struct stage *stage, struct slice email, bool *known)
 static int assign_email_new(struct import *import, struct slice email, struct match *match)
 {
     struct slice owner;
-    int found = find_owner(import, email, &owner);
+    int found = find_owner(import, email, match->gone, &owner);
     bool known = found == 0 || found == ERR_PERM;
     if (!known && found != ERR_NOT_FOUND) return found;
     /* If several users had the address of an existing account, version 0.2 matched them all to that
@@ -205,7 +206,7 @@ static int assign_email_existing(struct import *import, struct slice email, stru
 {
     struct slice owner;
     bool open = false, known = false;
-    int found = find_owner(import, email, &owner);
+    int found = find_owner(import, email, false, &owner);
     if (found != 0 && found != ERR_PERM && found != ERR_NOT_FOUND) return found;
     if (found != ERR_NOT_FOUND && slice_equal(owner, match->id)) {
         (void)reserve(&import->stage, email, &known);
@@ -279,7 +280,8 @@ static int find_by_alias(struct import *import, sqlite3_stmt *person, struct mat
 /* Find the user's account from an earlier import, if it is certain to be theirs. */
 static int find_imported(struct import *import, sqlite3_stmt *person, struct match *match)
 {
-    *match = (struct match){.id = derive_id(import, person, sql_text(person, MAIL))};
+    *match = (struct match){.id = derive_id(import, person, sql_text(person, MAIL)),
+                            .gone = sqlite3_column_int(person, GONE) != 0};
     if (sqlite3_column_int(person, BOT)) return 0;
     int err = find_earlier(import->task, match->id, match);
     if (err != 0 || match->exists || !import->source->unique_keys) return err;
@@ -297,7 +299,8 @@ static int take_accounts(struct import *import)
     for (; err == 0 && stage_row(&import->stage, person); task_free_since(import->task, mark)) {
         struct match match;
         err = find_imported(import, person, &match);
-        if (err == 0 && !match.exists) err = find_owner(import, sql_text(person, MAIL), &match.id);
+        if (err == 0 && !match.exists)
+            err = find_owner(import, sql_text(person, MAIL), match.gone, &match.id);
         if (err == ERR_PERM || err == ERR_NOT_FOUND || err == ERR_EXISTS) err = 0;
         if (err == 0) usernames_take(import, match.id);
         output_progress("looking for accounts from earlier imports");

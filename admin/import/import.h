@@ -71,8 +71,9 @@ MUST_CHECK int accounts_create(struct import *import);
 /* Read the addresses that single sign-on and LDAP have verified. */
 MUST_CHECK int provided_load(struct import *import);
 /* Set *account to the account with that address. Returns ERR_NOT_FOUND if there is none, and
- * ERR_EXISTS if there are several. */
-MUST_CHECK int provided_find(struct import *import, struct slice email, struct slice *account);
+ * ERR_EXISTS if there are several, or if the user is `gone` and only an active account has it. */
+MUST_CHECK int provided_find(struct import *import, struct slice email, bool gone,
+                             struct slice *account);
 
 /* Count the users, and list erased users in the table `erased`, so that the import skips them. Call
  * this between accounts_match and accounts_create. */

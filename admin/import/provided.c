@@ -39,17 +39,19 @@ int provided_load(struct import *import)
 }
 
 /* A deactivated account counts only if no active one has the address, which may have been given to
- * a successor. */
-int provided_find(struct import *import, struct slice email, struct slice *account)
+ * a successor. For the same reason, a user who has left never gets an active account. */
+int provided_find(struct import *import, struct slice email, bool gone, struct slice *account)
 {
     char name[LOGIN_STREAM_BYTES];
     struct slice login;
     if (!login_typed(email, name, &login)) return ERR_NOT_FOUND;
-    sqlite3_stmt *row = stage_query(
-        &import->stage,
-        "SELECT id, count(*) FROM provided WHERE login = ? GROUP BY off ORDER BY off", "b", login);
+    sqlite3_stmt *row =
+        stage_query(&import->stage,
+                    "SELECT id, count(*) > 1 OR off < ?2 FROM provided WHERE login = ?1"
+                    " GROUP BY off ORDER BY off != ?2",
+                    "bi", login, (int64_t)gone);
     if (!stage_row(&import->stage, row)) return ERR_NOT_FOUND;
-    if (sqlite3_column_int(row, 1) > 1) return ERR_EXISTS;
+    if (sqlite3_column_int(row, 1)) return ERR_EXISTS;
     *account = task_copy(import->task, sql_text(row, 0));
     return 0;
 }

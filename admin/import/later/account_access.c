@@ -3,14 +3,17 @@
  *
  * IMPORT_STATUS records what the newest archive said about each user, and only a change from that
  * is applied. Importing again therefore does not undo an administrator's decision, and an older
- * archive changes nothing. An account that was in Parley before its first import stays as it is. */
+ * archive changes nothing. An account that was in Parley before its first import stays as it is
+ * until there is a status to compare with, which version 0.5 did not record. */
 #include "admin/cli/audit.h"
 #include "admin/cli/sync.h"
 #include "admin/import/import.h"
 #include "chatd/accounts/account.h"
+#include "chatd/admin/people.h"
 #include "chatd/admin/user_state.h"
+#include "chatd/db/rank.h"
 
-enum { KEY, ID, NAME, STATUS, FIRST_MATCH, PLACE };
+enum { KEY, ID, NAME, STATUS, KNOWN, PLACE };
 enum { STATUS_DEACTIVATED = 1, STATUS_GUEST = 2 };
 
 static const struct restriction {
@@ -41,7 +44,44 @@ static int apply(struct import *import, const char *user, const struct restricti
     return err == ERR_REJECTED ? 0 : err;
 }
 
-static int restrict_account(struct import *import, sqlite3_stmt *person,
+struct admin_search {
+    struct stage *stage;
+    bool found;
+};
+
+static void note_admin(void *arg, const struct person_view *admin)
+{
+    struct admin_search *search = arg;
+    search->found |=
+        !stage_row(search->stage,
+                   stage_query(search->stage,
+                               "SELECT 1 FROM people WHERE id = ? AND listed AND (gone OR guest)",
+                               "s", admin->id));
+}
+
+/* Set *needed if the user is an administrator, and the archive restricts all the others too. */
+static int is_needed_admin(struct import *import, struct slice user, bool *needed)
+{
+    int err = rank_is_admin(import->task, user, needed);
+    if (err != 0 || !*needed) return err;
+    const struct txn_check checks[] = {
+        {TXN_IF_EQUALS, slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)},
+        {.kind = TXN_IF_ABSENT, .key = slice_str(USER_OFF)}};
+    const struct people_query admins = {.words = "",
+                                        .after = "",
+                                        .limit = PAGE_PEOPLE,
+                                        .no_bots = true,
+                                        .list = DIRECTORY_ADMINS,
+                                        .checks = checks,
+                                        .checks_count = ARRAY_COUNT(checks)};
+    char next[DIRECTORY_KEY_BYTES + 1];
+    struct admin_search search = {.stage = &import->stage};
+    err = people_list(import->task, &admins, note_admin, &search, next);
+    *needed = !search.found;
+    return err;
+}
+
+static int restrict_account(struct import *import, sqlite3_stmt *person, bool has_status,
                             const struct restriction *restriction)
 {
     struct task *task = import->task;
@@ -51,8 +91,16 @@ static int restrict_account(struct import *import, sqlite3_stmt *person,
     if (err != 0 || find_item(buf_bytes(&query.rows), query.prefix).version != 0)
         return err == ERR_NO_STREAM ? 0 : err;
     stage_place_from(&import->stage, person, PLACE);
-    if (sqlite3_column_int(person, FIRST_MATCH)) {
+    if (!has_status && sqlite3_column_int(person, KNOWN)) {
         stage_left_out(&import->stage, restriction->kept, stage_text(person, NAME));
+        return 0;
+    }
+    bool needed;
+    err = is_needed_admin(import, sql_text(person, ID), &needed);
+    if (err != 0) return err;
+    if (needed) {
+        stage_left_out(&import->stage, "restrictions that would leave no administrator",
+                       stage_text(person, NAME));
         return 0;
     }
     stage_remark(&import->stage, "restricted", restriction->applied, stage_text(person, NAME));
@@ -73,7 +121,7 @@ static int narrow_account(struct import *import, sqlite3_stmt *person)
              added = status & ~(unsigned)read_u8(&r);
     for (size_t i = 0; i < ARRAY_COUNT(RESTRICTIONS) && err == 0; i++)
         if (added & RESTRICTIONS[i].status)
-            err = restrict_account(import, person, &RESTRICTIONS[i]);
+            err = restrict_account(import, person, before.version != 0, &RESTRICTIONS[i]);
     struct buf *value = task_buf(task);
     buf_u64(value, (uint64_t)import->stage.archive_ms);
     buf_u8(value, (uint8_t)status);
@@ -91,7 +139,7 @@ int account_access_narrow(struct import *import)
     sqlite3_stmt *person = stage_query(
         &import->stage,
         "SELECT key, id, name, ? * min(gone) OVER same + ? * min(guest) OVER same,"
-        " known AND link != '', file, line FROM people"
+        " known, file, line FROM people"
         " WHERE listed AND NOT bot AND id NOT IN erased WINDOW same AS (PARTITION BY id)",
         "ii", (int64_t)STATUS_DEACTIVATED, (int64_t)STATUS_GUEST);
     for (uint64_t count = 1; err == 0 && stage_row(&import->stage, person); count++) {

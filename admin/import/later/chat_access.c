@@ -6,7 +6,9 @@
  *   3. Remove the members who are not in the archive's list, if an import added them. After step 2,
  *      also remove those who joined by themselves, because they got in only as it was public.
  *
- * Members stay if someone added them in Parley, or if they are in one of the channel's user groups.
+ * Members stay if someone added them in Parley, or for as long as they are in one of the channel's
+ * user groups.
+ *
  * A channel that was made public in Parley stays so for as long as the archives have nothing new.
  * Every step can be repeated. */
 #include "admin/cli/audit.h"
@@ -16,6 +18,8 @@
 #include "chatd/db/directory.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/roster.h"
+#include "chatd/db/user_groups.h"
+#include "chatd/db/user_groups/channels.h"
 #include "log/base/bytes.h"
 
 enum { REMOVALS_MAX = 100 }; /* Per transaction. Each has an entry in the audit log. */
@@ -136,7 +140,7 @@ static int remark_member(struct imported_chat *chat, struct slice user, const ch
 
 /* Whether a member who is not in the archive's list must go. `listed` says that there is a list.
  * The members of a first import have no join event. Neither has a member whose event has expired,
- * who then counts as imported if the archive has them as a user. */
+ * who may have joined by themselves, and counts as imported if the archive has them as a user. */
 static bool must_remove(struct plan *plan, struct slice user, struct member_value member,
                         bool listed, bool closing)
 {
@@ -148,9 +152,37 @@ static bool must_remove(struct plan *plan, struct slice user, struct member_valu
         return sqlite3_column_int(join, 0)
                    ? listed
                    : closing && sqlite3_column_int(join, 1) && member.role < ROLE_ADMIN;
-    if (!listed || member.joined > plan->scanned) return false;
+    if (member.joined > plan->scanned) return false;
+    if (closing && member.joined != 0 && member.role < ROLE_ADMIN && !id_is_bot(user)) return true;
+    if (!listed) return false;
     return member.joined == 0 || !plan->live ||
            stage_row(stage, stage_query(stage, "SELECT 1 FROM authors WHERE id = ?", "b", user));
+}
+
+/* Return the handle of the channel's first user group that has the user, or an empty slice. */
+static struct slice find_group(const struct user_group groups[], size_t count, struct slice chat,
+                               struct slice user)
+{
+    for (const struct user_group *group = groups; count-- > 0; group++) {
+        if (!user_group_has_channel(group, chat)) continue;
+        for (unsigned i = 0; i < group->users_count; i++)
+            if (slice_equal(group->users[i], user)) return group->handle;
+    }
+    return slice_str("");
+}
+
+/* Make the membership the group's, so that it ends when the user leaves the group. */
+static int give_to_group(struct plan *plan, struct item_view member, struct item_view via,
+                         struct slice handle)
+{
+    struct buf *marker = task_buf(plan->task);
+    buf_put(marker, member.value.data, TXN_STAMP_BYTES);
+    buf_put(marker, handle.data, handle.len);
+    struct db_txn *txn = begin(plan);
+    db_if_version(txn, member.key, member.version);
+    db_if_version(txn, via.key, via.version);
+    db_put(txn, (struct txn_set){via.key, buf_bytes(marker), TXN_SET_STAMPED});
+    return plan->import->dry_run ? 0 : sync_commit(txn);
 }
 
 /* Give the channel to the first of the archive's members who is in it. If there is none,
@@ -213,10 +245,15 @@ static int remove_members(struct imported_chat *chat, struct plan *plan, bool cl
         !plan_is_outdated(plan) &&
         stage_row(stage, stage_query(stage, "SELECT 1 FROM members WHERE chat = ? AND NOT guessed",
                                      "s", chat->key));
+    struct item_view fence;
+    struct user_group *groups = nullptr;
+    size_t groups_count = 0;
+    int err = db_get(task, chat->id, slice_str(CHAT_VIA_FENCE), &fence);
+    if (err == 0 && fence.version != 0) err = user_groups_read(task, &groups, &groups_count);
+    if (err != 0) return err;
     struct db_scan *scan = scan_attributes(task, chat->id, CHAT_MEMBER);
     const struct task_block *mark = task_mark(task);
     struct removal removal = {.txn = begin(plan)};
-    int err = 0;
     for (struct item_view item; err == 0 && db_next_item(scan, &item);) {
         struct slice user = slice_from(item.key, strlen(CHAT_MEMBER));
         struct member_value member;
@@ -225,10 +262,14 @@ static int remove_members(struct imported_chat *chat, struct plan *plan, bool cl
             continue;
         struct item_view via = {0};
         bool removes = must_remove(plan, user, member, listed, closing);
-        if (removes) err = db_get(task, chat->id, KEY(CHAT_VIA, user), &via);
+        if (removes) err = db_get(task, chat->id, db_name(task, CHAT_VIA, user), &via);
         if (err != 0) return err;
-        if (!removes || via.version != 0) {
-            if (closing && listed)
+        struct slice group =
+            via.version != 0 ? find_group(groups, groups_count, chat->id, user) : slice_str("");
+        if (!removes || group.len > 0) {
+            if (removes && via_handle(via.value, &member).len == 0)
+                err = give_to_group(plan, item, via, group);
+            if (err == 0 && closing && listed)
                 err = remark_member(chat, user, "kept",
                                     "members of private channels who were added in Parley");
             continue;

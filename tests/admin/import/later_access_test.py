@@ -185,5 +185,34 @@ class Mattermost(Slack):
             self.assertEqual(details(export.run("--unconfirmed"), "restricted"), [])
             self.assertEqual(dan.chats(), {})
 
+    def test_the_last_administrator_stays(self) -> None:
+        first = self.start()
+        for user in self.bob, self.cem, self.dan:
+            helper("user", "role", user.id, "admin")
+        second = replace(first, seconds=(1, 2), deactivated=["bob"])
+        self.assertEqual(details(second.run(), "restricted"), ["bob"])
+        report = replace(second, seconds=(1, 2, 3), deactivated=["bob", "cem"], guests=["dan"]).run()
+        self.assertEqual((details(report, "restricted"), details(report, "skipped")), ([], ["cem", "dan"]))
+        self.assertEqual((first.show("cem")["active"], first.show("dan")["rank"]), (True, "admin"))
+
+    def test_a_member_whose_join_has_expired_leaves_a_channel_that_becomes_private(self) -> None:
+        first, eve = self.start(), User("eve")
+        eve.do("chat.join", c=self.deals)
+        for _ in range(3):
+            self.ana.send(self.deals, "x" * 5000)
+        helper("retention", self.deals, "--bytes", 4096, "--now", "--yes")
+        until(lambda: "join" not in [event["k"] for event in self.ana.events(self.deals)])
+        replace(first, seconds=(1, 2), private=("deals", "board")).run()
+        self.assertEqual(self.members(self.deals), {self.ana.id, self.dan.id})
+
+    def test_a_member_who_stays_for_a_user_group_leaves_with_it(self) -> None:
+        first = self.start()
+        helper("usergroup", "create", "board", self.bob.id, self.dan.id)
+        helper("usergroup", "link", "board", self.board)
+        replace(first, seconds=(1, 2), board=("ana", "dan")).run()
+        self.assertEqual(readable(self.bob, self.board), ["1", "2"])
+        helper("usergroup", "remove", "board", self.bob.id, self.dan.id)
+        self.assertEqual(self.members(self.board), {self.ana.id, self.dan.id})
+
 
 main(on_dev=True)

@@ -171,6 +171,16 @@ class OpenLdap(LdapCase):
         for browser in browsers.values():
             self.assertEqual(browser.do("chat.get", c=chat)["count"], 2)
 
+        # Bob has been given the address of someone who left, but must not get their direct messages.
+        users = [{"id": "U1", "profile": {"email": "anna@example.test"}},
+                 {"id": "U2", "deleted": True, "profile": {"email": "bob@example.org"}}]
+        archive = zipped("leaver.zip", {"users.json": users, "dms.json": [{"id": "D1", "members": ["U1", "U2"]}],
+                                        "D1/2017-07-14.json": [{"user": "U1", "ts": "1500000000.0", "text": "hi"}]})
+        for accounts in 1, 0:
+            created = cli("import", archive, "--json", build=TESTED).ok().json["accounts"]
+            self.assertEqual([len(browser.do("inbox")["chats"]) for browser in browsers.values()], [2, 1])
+            self.assertEqual(created, accounts)
+
     def test_single_sign_on_does_not_override_the_directory(self):
         sso = start_provider(self.cluster)
         directory = self.begin("boss", "ben", **sso, oidc_admins="admins", oidc_guests="visitors")
