@@ -1,4 +1,5 @@
 parley_test(named_test unit parley_chat
+  ${CMAKE_SOURCE_DIR}/admin/cli/audit.c
   ${CMAKE_SOURCE_DIR}/admin/cli/confirm.c
   ${CMAKE_SOURCE_DIR}/admin/cli/cli.c
   ${CMAKE_SOURCE_DIR}/admin/cli/link.c
