@@ -5,6 +5,7 @@
 #include "admin/cli/dates.h"
 #include "admin/cli/find_chat.h"
 #include "admin/users/page_url.h"
+#include "chatd/admin/people.h"
 #include "chatd/db/group_state.h"
 
 static int add_channel(void *field, const char *value, const char **why)
@@ -46,6 +47,19 @@ static int find_owner(struct task *task, const char *group, struct slice *owner)
     return cli_fail(EXIT_FAILED, "%s: no such channel, or it has no owner", group);
 }
 
+static int require_access(struct task *task, struct slice owner, const char *typed)
+{
+    struct person_view *person = person_new(task);
+    (void)key_join(person->id, ID_BYTES_MAX, "", owner);
+    int err = people_read(task, person, 1);
+    if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", typed, err_text(err));
+    if (!person->off && !person_is_unconfirmed(person, env_wall_ms(task->env))) return 0;
+    return cli_fail(EXIT_FAILED,
+                    "the owner of %s, who would add the invited people, has no access: choose "
+                    "another with `parley chat owner`",
+                    typed);
+}
+
 static int add_group(struct cli_link *link, const char *typed, struct invite_groups *groups)
 {
     struct group_state state;
@@ -54,6 +68,7 @@ static int add_group(struct cli_link *link, const char *typed, struct invite_gro
     int rv = find_chat(link, typed, FIND_GROUP, &group);
     if (rv == 0) rv = find_chat_channel(link, group, "choose a channel");
     if (rv == 0) rv = find_owner(link->task, group, &owner);
+    if (rv == 0) rv = require_access(link->task, owner, typed);
     if (rv == 0)
         rv = find_chat_plain(link, group,
                              "invite people without --channel, and let a channel admin add them");

@@ -29,4 +29,8 @@ char *person_text(const struct person_view *person);
 /* Print person_text followed by `result`, or the user's id with --json. Returns the exit code. */
 int person_result(const struct person_view *person, const char *result);
 
+#define UNCONFIRMED_ADVICE                                                                     \
+    "the identity provider has ended this user's access. They must log in by single sign-on, " \
+    "unless you run `parley sso unlink`"
+
 #endif /* ADMIN_USERS_PEOPLE_H_ */

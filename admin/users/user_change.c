@@ -33,6 +33,8 @@ int user_change(struct cli *cli, const struct user_change *change)
         if (user->ldap && change->ldap_undoes != NULL)
             output_note("parley: the account is linked to LDAP, so the sync will undo this %s\n",
                         change->ldap_undoes);
+        if (!change->restricts && person_is_unconfirmed(user, env_wall_ms(cli->link->env)))
+            output_note("parley: however, " UNCONFIRMED_ADVICE "\n");
         if (change->then != NULL) change->then(cli->link->task, user->id);
     }
     json_decref(change->json_value);

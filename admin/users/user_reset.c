@@ -37,6 +37,8 @@ static int user_reset(struct cli *cli)
     struct person_view *user = person_new(task);
     rv = people_find(cli->link, cli->words[0], false, user);
     if (rv != 0) return rv;
+    if (person_is_unconfirmed(user, env_wall_ms(task->env)))
+        return cli_fail(EXIT_FAILED, "%s: " UNCONFIRMED_ADVICE, cli->words[0]);
 
     struct reset_link link = {
         .kind = RESET_OPERATOR, .user = slice_str(user->id), .factor = options->factor};

@@ -130,10 +130,16 @@ bool announcer_load(struct task *task, struct announcer *announcer,
 
 /* ---- recipients ---- */
 
-static void add_admin(void *admins, const struct person_view *person)
+struct admin_list {
+    json_t *admins;
+    int64_t now_ms;
+};
+
+static void add_admin(void *arg, const struct person_view *person)
 {
-    if (json_object_size(admins) < ADMINS_MAX)
-        json_object_set_new(admins, person->id, json_string(""));
+    const struct admin_list *list = arg;
+    if (json_object_size(list->admins) < ADMINS_MAX && !person_is_unconfirmed(person, list->now_ms))
+        json_object_set_new(list->admins, person->id, json_string(""));
 }
 
 static int list_admins(struct task *task, struct announcer *announcer)
@@ -152,7 +158,8 @@ static int list_admins(struct task *task, struct announcer *announcer)
     char next[DIRECTORY_KEY_BYTES + 1];
     const char *user;
     bool awaits_address = can_mail(announcer);
-    int err = people_list(task, &wanted, add_admin, admins, next);
+    int err = people_list(task, &wanted, add_admin,
+                          &(struct admin_list){admins, env_wall_ms(task->env)}, next);
     if (err != 0) return err;
     json_object_foreach(admins, user, value)
     {

@@ -132,8 +132,8 @@ static void ldap_sync_failed(const struct health_facts *facts, struct buf *lines
 static void oidc_sync_failed(const struct health_facts *facts, struct buf *lines)
 {
     add_report(facts, REPORT_OIDC_SYNC,
-               "the identity provider does not confirm who has access, so its users will be "
-               "locked out a day after it last did: ",
+               "the identity provider does not confirm who has access. Its users are locked out a "
+               "day after the last sync that worked: ",
                lines);
 }
 
@@ -457,10 +457,11 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
     [CONDITION_RETENTION_HELD] = {"retention_held", "ParleyClock", "Retention is behind the clock",
                                   CONDITION_ALL_NODES, .of_cluster = retention_held,
                                   .advice = CLOCK},
-    [CONDITION_OIDC_UNCONFIRMED] =
-        {"oidc_unconfirmed", "ParleyNeedsAttention",
-         "The identity provider does not confirm some users", .of_cluster = oidc_unconfirmed,
-         .advice = "Let the client use refresh tokens, and run `parley doctor oidc`"},
+    [CONDITION_OIDC_UNCONFIRMED] = {"oidc_unconfirmed", "ParleyNeedsAttention",
+                                    "The identity provider does not confirm some users",
+                                    .of_cluster = oidc_unconfirmed,
+                                    .advice = "Have those users log in by single sign-on, and "
+                                              "check that the client may use refresh tokens"},
     [CONDITION_BOT_SUSPENDED] = {"bot_suspended", "ParleyNeedsAttention",
                                  "A bot or webhook is suspended", CONDITION_PROMPT,
                                  .of_cluster = check_bot_suspended},

@@ -98,6 +98,10 @@ test('a user who is disabled at the provider is out by every path', async () => 
     );
 
     assert.match(await cluster.parley('user', 'show', phone.id), /access ended/);
+    await assert.rejects(
+        cluster.parley('user', 'reset', phone.id, '--url', cluster.origin()),
+        /sso unlink/,
+    );
 
     await afterSyncs('zoe');
     await assert.rejects(join(laptop.code, 'again'), { t: 'INVITE' });
