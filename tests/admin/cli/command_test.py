@@ -101,8 +101,8 @@ class Every(unittest.TestCase):
 
         self.assertEqual(completed("bench", "ch"), ["chat"])
         self.assertEqual(completed("cert", ""), ["new", "show", "list", "renew", "revoke"])
-        self.assertEqual(completed("org", ""), ["profile", "visibility", "notifications", "notify-default",
-                                                "second-factor", "encrypt", "retention"])
+        self.assertEqual(completed("org", ""), ["profile", "visibility", "addresses", "notifications",
+                                                "notify-default", "second-factor", "encrypt", "retention"])
         self.assertEqual(completed("backup", "--s3"), ["--s3-endpoint", "--s3-region", "--s3-login"])
 
     def test_an_option_takes_its_value_behind_an_equals_sign(self):

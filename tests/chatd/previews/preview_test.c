@@ -194,7 +194,7 @@ static int view_avatar(const char *path, const char *answer)
                site.port, path);
     ws_write(&viewer, buf_bytes(&text));
     if (answer != NULL) serve(path, answer);
-    text.len = 0;
+    buf_free(&text);
     int status = http_answer(&viewer, &text);
     if (status == 200 && memmem(text.data, text.len, "\r\n\r\nGIF89a", 10) == NULL) status = 0;
     cr_expect_eq(poll(&(struct pollfd){.fd = site.listener, .events = POLLIN}, 1, 0), 0);
