@@ -48,7 +48,7 @@ struct oidc_run {
     uint64_t resume_ms; /* No request starts before this time, because of the rate limit. */
     uint64_t holder, locked_ms;
     struct db_lock lock;
-    bool reported;
+    bool reported, is_down;
     int err; /* Set to give up. */
     char why[OIDC_WHY_BYTES];
 };
@@ -171,6 +171,18 @@ static const char *late_text(struct task *task, const struct oidc_run *run)
         .data;
 }
 
+/* If the last requests failed, an outage may have begun. Ask again about a user who was confirmed,
+ * so that the others are not blamed for it. */
+static void probe(struct task *task, struct oidc_run *run)
+{
+    struct sync_user *user = run->users;
+    if (run->failed_in_a_row == 0 || run->failed_count == run->count) return;
+    while (user->failed && user < run->users + run->count - 1)
+        user++;
+    renew_user(task, run, user);
+    run->is_down = user->failed;
+}
+
 static void renew_all(struct task *task, struct oidc_run *run)
 {
     struct worker_signins *signins = &run->worker->signins;
@@ -193,13 +205,15 @@ static void renew_all(struct task *task, struct oidc_run *run)
         if (run->reported) report(task, REPORT_OIDC_SYNC, why);
     }
     CHECK(run->running_count == 0);
+    keep_running(task, run);
+    if (run->err == 0) probe(task, run);
     signins->renewing = false;
     keep_running(task, run);
 }
 
 static bool is_outage(const struct oidc_run *run)
 {
-    return run->failed_count * 2 > run->count || run->failed_in_a_row >= FAILURES_MAX;
+    return run->is_down || run->failed_count * 2 > run->count;
 }
 
 static void extend_leases(struct task *task, struct oidc_run *run, int64_t confirmed_ms)
