@@ -92,6 +92,17 @@ const withUserGroups = (op, fields) => ({
     },
 });
 
+/* A full user group of its own, since only a channel's members may edit a group that is in it. */
+const withChannelGroup = (op) => ({
+    as: 'admin',
+    async run(f) {
+        const [users, handle] = [f.strangers(), op.replace('.', '-')];
+        const c = await f.group({ users });
+        await f.user.ask('usergroup.set', { handle, users: users.slice(0, 50) });
+        await f.requests(op, () => ({ handle, c }));
+    },
+});
+
 /* Adds as many of the largest custom emoji as one request returns, and then repeats the request. */
 const EMOJI = Array.from({ length: 8 }, (_, i) => `large-${i}`);
 const withEmoji = (op, fields) => ({
@@ -573,8 +584,8 @@ const ADMINISTRATION = {
     })),
     'usergroup.get': withUserGroups('usergroup.get', { handle: 'team-0' }),
     'usergroup.delete': repeated('usergroup.delete', { handle: 'no-team' }, admin),
-    'usergroup.link': withUserGroups('usergroup.link', (f, { c }) => ({ handle: 'team-0', c })),
-    'usergroup.unlink': withUserGroups('usergroup.unlink', (f, { c }) => ({ handle: 'team-0', c })),
+    'usergroup.link': withChannelGroup('usergroup.link'),
+    'usergroup.unlink': withChannelGroup('usergroup.unlink'),
     'usergroup.members': withUserGroups('usergroup.members', { handle: 'team-0' }),
     'usergroup.reach': withUserGroups('usergroup.reach', (f, fields) => fields),
     usergroups: withUserGroups('usergroups', {}),
@@ -588,8 +599,6 @@ const ADMINISTRATION = {
     'emoji.get': withEmoji('emoji.get', { names: EMOJI }),
     'emoji.remove': repeated('emoji.remove', (f, lane) => ({ name: `lane-${lane % 64}` }), admin),
     'org.set': repeated('org.set', () => ({ name: words(256), logo: PHOTO }), admin),
-    'invite.new': repeated('invite.new', () => ({ note: words(256) }), admin),
-    invites: repeated('invites', {}, admin),
     'invite.end': repeated('invite.end', { id: '0'.repeat(32) }, admin),
     audit: repeated('audit', { limit: 100 }, admin),
     'audit: filtered': repeated('audit', { limit: 100, action: 'none' }, admin),
@@ -610,6 +619,9 @@ const ADMINISTRATION = {
     'user.logout': onAnotherAccount('user.logout', { remove_password: true }),
     'user.deactivate': onAnotherAccount('user.deactivate'),
     'user.activate': onAnotherAccount('user.activate'),
+    // These fill the list of invitations, of which the workloads above need a few.
+    'invite.new': repeated('invite.new', () => ({ note: words(256) }), admin),
+    invites: repeated('invites', {}, admin),
     'user.erase': repeated('user.erase', { user: 'nobody' }, { ...admin, expect: 'FIELD' }),
     'admin.settings': repeated('admin.settings', {}, admin),
     'admin.set': repeated('admin.set', { setting: 'notifications', value: 'text' }, admin),
@@ -731,7 +743,7 @@ const ROUTES = {
             f.repeat(64, () => f.user.fetch('GET', photo));
         },
     },
-    '/v1/avatar': fetched('/v1/avatar?user=nobody&url=none'),
+    '/v1/avatar': { ...fetched('/v1/avatar?user=nobody&url=none'), expect: '404' },
     '/v1/ways': posted('ways'),
     '/v1/challenge': posted('challenge'),
     '/v1/invitation': posted('invitation', (f) => ({ code: f.rig.code })),
@@ -813,7 +825,7 @@ const ROUTES = {
     },
     '/v1/oidc/link': posted('oidc/link', { old: PASSWORD }, { ...account, login: 'linking' }),
     '/v1/oidc/prepare': {
-        expect: '410',
+        expect: 'INVITE',
         run: (f) =>
             f.repeat(64, () =>
                 f.user.fetch('POST', '/v1/oidc/prepare', JSON.stringify({ invitation: WRONG })),
