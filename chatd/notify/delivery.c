@@ -411,7 +411,8 @@ static void permit_decided(struct permit *permit, int err)
         err = ERR_PERM;
     }
     permit_end(permit);
-    const struct subscription to = subscription_of(delivery);
+    struct subscription to = subscription_of(delivery);
+    to.source.restricted = true; /* check_permit has applied a new restriction of the key. */
     if (err == 0 && !deliveries->stopped && !is_stale_ring(delivery) &&
         !source_lost_key(deliveries->worker, &to.source)) {
         send_request(delivery);
@@ -442,8 +443,11 @@ static void check_permit(struct delivery *delivery)
     const struct subscription to = subscription_of(delivery);
     *permit = (struct permit){
         .done = permit_decided,
-        .credential = {.kind = to.browser.len > 0 ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN,
-                       .issued_ms = to.made_ms},
+        .credential =
+            {.kind = to.browser.len > 0 ? CREDENTIAL_BROWSER : CREDENTIAL_TOKEN,
+             /* A key that has become restricted still signs for an application's users. */
+             .restricted = source_lost_key(delivery->deliveries->worker, &to.source),
+             .issued_ms = to.made_ms},
         .check = {.kind = TXN_IF_PRESENT, .key = delivery->key},
         .chat = news->withdrawal ? (struct slice){NULL, 0} : news_chat(news),
         .seq = news->message};

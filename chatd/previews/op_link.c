@@ -166,7 +166,8 @@ static int route_avatar(struct rpc *rpc)
     const char *type = whole ? image_type(fetcher.body) : NULL;
     struct request *request = rpc_take_request(rpc);
     /* Browsers keep a failure too, or they would ask again for each message of that user. */
-    request_cache(request, type != NULL ? "private, max-age=86400" : "private, max-age=600");
+    if (url.len > 0)
+        request_cache(request, type != NULL ? "private, max-age=86400" : "private, max-age=600");
     if (type == NULL)
         request_reply(request, 404, "text/plain", slice_str("no such photo\n"));
     else

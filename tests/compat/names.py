@@ -25,7 +25,7 @@ PROGRAMS = ("logd", "chatd", "parley")
 
 # Commands whose JSON keys or audit actions the user docs show, in the order they run.
 CLUSTER_COMMANDS = (
-    "status", "user add Ann", "user reset Ann", "user role Ann member", "user erase --yes Ann",
+    "status", "user add Ann", "user reset Ann", "user role Ann guest", "user erase --yes Ann",
     "namespace create shop", "stream append shop/orders", "stream read shop/orders", "audit",
 )
 

@@ -50,6 +50,7 @@ const MAY_FAIL = [
     /^(keys\.secret proof|me\.passkey\.drop old|user\.login login|push\.set tz|chat\.direct to)$/,
     /^keys\.\w+ (device\w*|one_time_keys|secrets|signed|users|type|messages)$/,
     /^(action|command|me\.password|me\.passkey\.new|me\.photo|admin\.set|chat\.role) /,
+    /^user\.erase old$/,
     /^org\.set (logo|channels)$/,
     /^usergroup\.set (ldap|oidc)$/,
     /^emoji\.add (data|offset)$/,

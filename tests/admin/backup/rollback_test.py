@@ -76,7 +76,7 @@ class Rollback(MonthlyCase):
         second = self.parley("backup", "--json").ok().json["folder"]
         self.restore("backups")
         self.assertEqual(self.texts(CHAT), ["early", "regretted"])
-        self.parley("restore", first, "--key", "etc/backup.key", "--revocations", second, "--nodes", at(1)).want(
+        self.parley("restore", first, "--key", "etc/backup.key", "--revocations", second, "--dry-run").want(
             "another history", 1, "rolled back in between")
         self.restore(first)
         self.assertEqual(self.texts(CHAT), ["early", "late"])

@@ -45,6 +45,8 @@ class Untidy(LdapCase):
             *(group(f"level{number}", f"level{number + 1}") for number in range(40))])
         self.start(directory, ldap_admins=dn("wheel"), ldap_guests=dn("external"))
         anna, cara, *others = map(log_in, ["anna", "cara", "dan", "eve", "finn", "gus"])
+        self.assertEqual(self.roles(anna, cara, *others), ["guest"] * 6, "the deleted member may have been renamed")
+        self.sync("--promote-guests")
         self.assertEqual(self.roles(anna, cara, *others), ["admin", *["guest"] * 4, "member"])
         for handle in "agency", "level0", "unused":
             anna.do("usergroup.set", handle=handle, ldap=dn(handle))

@@ -247,14 +247,17 @@ class Server(unittest.TestCase):
                 "nodes": [{"node": node, "client": f"m{node}:7001"} for node in nodes]}}
 
         agent, members = self.agent_of_three()
+        self.server.revoke_certificates = mock.Mock()
         for forged in [9], [3], [1, 3]:
             agent.cluster.answers = lambda: [answer(1, 1, 1, 2, 3), answer(3, 99, *forged), answer(9, 99, *forged)]
             agent.follow_members()
             self.assertEqual(list(members), ["1", "2", "3"])
         self.server.set_nodes.assert_not_called()
+        self.server.revoke_certificates.assert_not_called()
         agent.cluster.answers = lambda: [answer(1, 2, 1, 3), answer(3, 2, 1, 3)]
         agent.follow_members()
         self.assertEqual(list(members), ["1", "3"])
+        self.server.revoke_certificates.assert_called_once_with(agent.cluster, 2, node_too=False)
 
     def test_an_old_machine_stops_if_a_rebuilt_cluster_has_the_floating_address(self):
         server, (agent, _) = self.server, self.agent_of_three()

@@ -116,6 +116,8 @@ class Drill(DrillCase):
         command = json.dumps({"c": old, "name": "deploy"}).encode()
         response = request("/v1/command", command, {"Content-Type": "application/json", **alice.auth})
         self.assertIn("retry", json.loads(response[2]), "the command's server is unreachable")
+        # The restored subscription ended with the real cluster's signing key.
+        alice.do("push.add", endpoint=f"{outside.url}/a/push", keys=PUSH_KEYS)
         remind_until(alice, lambda: sent or "push notification delivery failed" in Path("dev/chatd-1.log").read_text())
         for words in (["backup", *place], ["backup", "revocations", *place], ["backup", "new"],
                       ["backup", "forget", "--yes", *place, "--keep", "daily=1"], ["cold", "sweep", "--after", "60d"]):

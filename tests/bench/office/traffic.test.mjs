@@ -93,7 +93,8 @@ async function record(t, ...args) {
                 list = users.has(user) ? requests : setup;
                 users.add(user);
             }
-            list.push({ user, op, fields, ms: performance.now() });
+            // An idle probe has no operation, and depends on timing.
+            if (op) list.push({ user, op, fields, ms: performance.now() });
             opened.then(() => server.send(frame, { binary: false }));
         });
     });
