@@ -468,7 +468,10 @@ test('a message is reported; an administrator of the organisation reads it, and 
     await dave.getByText('1 reported message').waitFor({ state: 'hidden' });
     await dave.getByRole('button', { name: 'Audit log' }).click();
     const acts = dave.getByRole('main').getByRole('listitem');
-    await acts.filter({ hasText: 'Closed report 1' }).getByText('dave').waitFor();
+    await acts
+        .filter({ hasText: 'Closed a report about a message by carol' })
+        .getByText('dave')
+        .waitFor();
     await acts.filter({ hasText: 'Made dave an administrator' }).getByText('operator').waitFor();
     await acts.filter({ hasText: 'Alice L.' }).waitFor(); // Whom this browser never met.
 
