@@ -336,11 +336,12 @@ test('the health page names what is wrong', async () => {
 test('the audit log is filtered by action and by user', async () => {
     await openTab('Audit log');
     await row('Deactivated Colleague 102').waitFor();
+    assert.doesNotMatch(await page.locator('.page .entries').innerText(), /UTC|c\/\w+/);
+    await check('audit');
+    await choose('Filter', 'Invitations');
     await row(/For 2 people, expires \w+ \d+, \d{4}/)
         .first()
         .waitFor();
-    assert.doesNotMatch(await page.locator('.page .entries').innerText(), /UTC|c\/\w+/);
-    await check('audit');
     await choose('Filter', 'Sign-ups');
     await row('Deactivated Colleague 102').waitFor({ state: 'detached' });
     await row('Signed up, invited by Bea Okafor').getByText('Ann Berg').waitFor();

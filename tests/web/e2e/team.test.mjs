@@ -458,7 +458,8 @@ test('a message is reported; an administrator of the organisation reads it, and 
     await bob.locator('.toast', { hasText: 'administrators' }).waitFor();
 
     await pages.cluster.parley('user', 'role', 'dave', 'admin');
-    await pages.cluster.parley('user', 'role', 'alice', 'member');
+    for (const role of ['admin', 'member'])
+        await pages.cluster.parley('user', 'role', 'alice', role);
     const dave = await pages.visit(1, 'dave');
     await dave.getByRole('button', { name: '1 reported message' }).click();
     const report = dave.getByRole('main').getByRole('listitem');
@@ -473,7 +474,7 @@ test('a message is reported; an administrator of the organisation reads it, and 
         .getByText('dave')
         .waitFor();
     await acts.filter({ hasText: 'Made dave an administrator' }).getByText('operator').waitFor();
-    await acts.filter({ hasText: 'Alice L.' }).waitFor(); // Whom this browser never met.
+    await acts.filter({ hasText: 'Alice L.' }).first().waitFor(); // Whom this browser never met.
 
     await writeTo(dave, 'carol');
     await dave.getByRole('button', { name: 'User profile' }).click();
