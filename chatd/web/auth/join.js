@@ -2,10 +2,11 @@
 
 import { html } from 'lit-html';
 
-import { list, t } from '../i18n/i18n.js';
+import { t } from '../i18n/i18n.js';
 import { chooseDialog, toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { post } from './api.js';
+import { channelTitles } from './channel_titles.js';
 import { canReturn } from './stranded.js';
 import { askWithCard, refusedLinkCard } from './signin.js';
 
@@ -20,10 +21,6 @@ function askAnother() {
         t('Keep current account'),
     );
 }
-
-/** The titles of an invitation's channels. @param {import('./join_card.js').Invitation} invitation */
-export const channelTitles = ({ channels, title }) =>
-    list((channels ?? [{ title }]).flatMap((channel) => channel.title ?? []));
 
 /**
  * Creates an account with the tab's invitation, or adds the user who is logged in to its channels.

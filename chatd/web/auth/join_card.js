@@ -10,8 +10,8 @@ import { copyField } from '../ui/forms.js';
 import { glyph } from '../ui/kit.js';
 import { checkBytes, LOGIN_BYTES_MAX, NAME_BYTES_MAX } from '../ui/length_limit.js';
 import { post } from './api.js';
+import { channelTitles } from './channel_titles.js';
 import { accessEnd, localLinkWarning } from './invite.js';
-import { channelTitles } from './join.js';
 import { checkLength, LETTERS_MIN } from './password.js';
 
 const TEAM_INVITATION = { uses: 100, days: 7 };
