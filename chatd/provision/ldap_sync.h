@@ -35,7 +35,7 @@ struct sync_run {
     struct sync_step *steps; /* Sorted with deactivations first, and then role changes. */
     size_t steps_count, people_count, accounts_count;
     size_t server; /* The index of the LDAP server that responded. */
-    /* So many people are missing from the directory that they are only suspended. */
+    /* The number of missing people exceeds the safety limit, so their sessions are kept. */
     bool held;
     /* The number of active guests who would be promoted if `promote_guests` were set. */
     size_t guests_kept;
