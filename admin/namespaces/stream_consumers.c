@@ -17,7 +17,8 @@ static int run_consumers(struct cli *cli)
             cli->words[0]);
     int rv = stream_prefix_open(cli, cli_connect, &target);
     if (rv != 0) return rv;
-    int err = shared_list(cli->link->task, target.stream.namespace, &all, &count);
+    int err = shared_list(cli->link->task, target.stream.namespace, (struct shared_pacer){}, &all,
+                          &count);
     if (err != 0) return stream_fail(&target, err);
     output_row(&table, NULL, "consumer\tstreams\tinstances\tlag\toldest");
     for (size_t i = 0; i < count; i++) {

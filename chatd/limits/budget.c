@@ -60,7 +60,8 @@ struct budget {
 static unsigned share_of(const struct budget *budget)
 {
     if (budget->exempt) return SHARE_UNLIMITED;
-    return budget->may_use_spare ? spare_share(budget->worker, budget->hash) : SHARE_BUDGET;
+    unsigned share = spare_share(budget->worker, budget->hash);
+    return budget->may_use_spare || share < SHARE_BUDGET ? share : SHARE_BUDGET;
 }
 
 /* Charge for work, and add a deposit, or refund one if `deposit_ns` is negative. Deposits ignore

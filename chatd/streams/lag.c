@@ -126,7 +126,7 @@ static int check_prefix_consumers(struct round *round)
 {
     struct shared_info *all;
     size_t count = 0;
-    int err = shared_list(round->task, round->namespace, &all, &count);
+    int err = shared_list(round->task, round->namespace, (struct shared_pacer){}, &all, &count);
     for (size_t i = 0; i < count && err == 0; i++) {
         note(&round->worst[LAG_MS], all[i].lag_ms, all[i].name, slice_str(""));
         note(&round->worst[LAG_RECORDS], all[i].lag, all[i].name, slice_str(""));

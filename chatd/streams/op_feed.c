@@ -308,12 +308,23 @@ static int op_reset(struct rpc *rpc)
     return err == 0 ? 0 : refuse(rpc, err, reset.position);
 }
 
+/* One request can read 640,000 records, so it is not enough to check the budget at its start. */
+static int await_budget(void *arg)
+{
+    struct rpc *rpc = arg;
+    const struct session *session = rpc_session(rpc);
+    if (session == NULL) return ERR_CANCELED;
+    uint64_t delay_ms = budget_delay_ms(session->budget);
+    return delay_ms > 0 ? task_sleep(rpc->task, delay_ms) : 0;
+}
+
 static int op_consumers(struct rpc *rpc)
 {
     struct shared_info *all;
     struct buf *out = rpc->reply;
     size_t count;
-    int err = shared_list(rpc->task, hold_tenant(rpc)->name, &all, &count);
+    struct shared_pacer pacer = {await_budget, rpc};
+    int err = shared_list(rpc->task, hold_tenant(rpc)->name, pacer, &all, &count);
     if (err != 0) return rpc_refuse(rpc, stream_fault(err));
     out_key(out, "consumers");
     out_array(out);

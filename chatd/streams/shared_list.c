@@ -36,7 +36,8 @@ static int measure_lag(struct task *task, struct slice namespace, const struct s
     return err;
 }
 
-int shared_list(struct task *task, struct slice namespace, struct shared_info **out, size_t *count)
+int shared_list(struct task *task, struct slice namespace, struct shared_pacer pacer,
+                struct shared_info **out, size_t *count)
 {
     struct slice rows;
     struct buf *all = task_buf(task);
@@ -45,7 +46,8 @@ int shared_list(struct task *task, struct slice namespace, struct shared_info **
     for (struct item_view item; err == 0 && next_item(&rows, &item);) {
         struct shared_state *state;
         struct shared_info info = {.name = slice_from(item.key, strlen(SHARED_NAME))};
-        err = shared_read(task, namespace, info.name, &state);
+        if (pacer.pace != NULL) err = pacer.pace(pacer.arg);
+        if (err == 0) err = shared_read(task, namespace, info.name, &state);
         if (err != 0 || state->version == 0) continue;
         info.prefix = state->prefix;
         for (unsigned i = 0; i < SHARED_INSTANCES_MAX; i++)

@@ -18,8 +18,13 @@ struct shared_info {
     uint64_t
         gap; /* 0, unless unread records were deleted. Then it changes as the consumer advances. */
 };
-MUST_CHECK int shared_list(struct task *task, struct slice namespace, struct shared_info **out,
-                           size_t *count);
+/* Called before each consumer is measured. It may wait, and its error ends the listing. */
+struct shared_pacer {
+    int (*pace)(void *arg); /* Optional. */
+    void *arg;
+};
+MUST_CHECK int shared_list(struct task *task, struct slice namespace, struct shared_pacer pacer,
+                           struct shared_info **out, size_t *count);
 void shared_info_json(struct buf *out, const struct shared_info *info);
 
 #endif /* CHATD_STREAMS_SHARED_LIST_H_ */

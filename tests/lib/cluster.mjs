@@ -192,7 +192,9 @@ export class Cluster {
 
     #fetchOps(name, route) {
         const args = this.argumentsOf(name);
-        return fetch(`http://${args[args.indexOf('--ops') + 1]}${route}`);
+        // If a test has blocked its event loop, the server may have closed a kept connection.
+        const headers = { connection: 'close' };
+        return fetch(`http://${args[args.indexOf('--ops') + 1]}${route}`, { headers });
     }
 
     /* Returns the code of a new invitation. */

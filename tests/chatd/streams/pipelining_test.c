@@ -243,3 +243,20 @@ Test(pipelining, a_stalled_append_does_not_hold_back_the_other_results)
     cluster_release_link(&cluster, 1);
     post_appends("", body, 200, "'results':[{'ok':{'last':2,'duplicate':true}},{'err':{}}]");
 }
+
+/* The request starts with a full budget, and needs several times that. */
+Test(pipelining, listing_many_lagging_consumers_pauses_while_the_budget_is_overdrawn)
+{
+    fill(&shop, "s", 100, 1000);
+    for (int i = 0; i < 16; i++)
+        receive(&shop, SEND(&shop, "reset", "'consumer':'c%d','prefix':'','position':'start'", i),
+                "");
+    ws_close(&second.ws);
+    restart_front(&cluster, 2, "--limit-cpu 2 --spare-capacity off");
+    connect_with(&second, &cluster, token, 2);
+    cluster_advance(1000);
+    int id = SEND(&second, "consumers", "%s", "");
+    cr_expect_not(ws_waits(&second.ws, 1000));
+    receive(&second, id, "");
+    cr_expect_eq(json_array_size(json_object_get(result, "consumers")), 16);
+}
