@@ -2,6 +2,7 @@
 #include "chatd/operations.h"
 
 #include <pthread.h>
+#include <stdlib.h>
 
 #include "chatd/rpc/dispatch.h"
 #include "chatd/rpc/openapi.h"
@@ -102,17 +103,30 @@ enum { ROWS_MAX = 256 };
 static struct {
     pthread_once_t once;
     struct op_row rows[ROWS_MAX];
+    const struct op_row *by_name[ROWS_MAX];
     size_t count;
     struct buf announced;
 } joined = {.once = PTHREAD_ONCE_INIT};
+
+static int compare_name(const void *name, const void *row)
+{
+    return strcmp(name, (*(const struct op_row *const *)row)->name);
+}
+
+static int compare_rows(const void *a, const void *b)
+{
+    return compare_name((*(const struct op_row *const *)a)->name, b);
+}
 
 static void join_tables(void)
 {
     for (size_t i = 0; i < ARRAY_COUNT(TABLES); i++)
         for (const struct op_row *row = TABLES[i]; row->name != NULL; row++) {
             CHECK(joined.count < ROWS_MAX);
+            joined.by_name[joined.count] = &joined.rows[joined.count];
             joined.rows[joined.count++] = *row;
         }
+    qsort(joined.by_name, joined.count, sizeof(*joined.by_name), compare_rows);
     features_of_operations(joined.rows, joined.count, &joined.announced);
 }
 
@@ -125,11 +139,10 @@ const struct op_row *op_rows(size_t *count)
 
 const struct op_row *op_row_find(const char *name)
 {
-    size_t count;
-    const struct op_row *rows = op_rows(&count);
-    for (size_t i = 0; i < count; i++)
-        if (rows[i].name[0] == name[0] && strcmp(rows[i].name, name) == 0) return &rows[i];
-    return NULL;
+    CHECK(pthread_once(&joined.once, join_tables) == 0);
+    const struct op_row *const *found =
+        bsearch(name, joined.by_name, joined.count, sizeof(*joined.by_name), compare_name);
+    return found != NULL ? *found : NULL;
 }
 
 struct slice ops_announced(void)

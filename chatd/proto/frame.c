@@ -22,13 +22,28 @@ enum {
 
 #define WHY_TOO_BIG "a request must not exceed 64 KiB"
 
+/* Return the number of bytes before the first newline or NUL. A frame may lack either, so a search
+ * of all the rest for each object would take quadratic time. */
+static size_t json_length(struct slice text)
+{
+    enum { STEP_BYTES = 1024 };
+    const char *start = text.data;
+    for (size_t at = 0; at < text.len; at += STEP_BYTES) {
+        size_t step = text.len - at < STEP_BYTES ? text.len - at : STEP_BYTES;
+        size_t before_nul = strnlen(start + at, step);
+        const char *newline = memchr(start + at, '\n', before_nul);
+        if (newline != NULL) return (size_t)(newline - start);
+        if (before_nul < step) return at + before_nul;
+    }
+    return text.len;
+}
+
 static struct slice next_line(struct slice *text)
 {
-    struct slice whole = *text, line = slice_split(text, '\n');
-    const uint8_t *nul = memchr(line.data, '\0', line.len);
-    size_t json_bytes = nul != NULL ? (size_t)(nul - (const uint8_t *)line.data) : line.len;
+    struct slice whole = *text;
+    size_t json_bytes = json_length(whole);
     size_t attached_bytes = attachment_size(slice_from(whole, json_bytes));
-    if (attached_bytes == 0) return line;
+    if (attached_bytes == 0) return slice_split(text, '\n');
     *text = slice_from(whole, json_bytes + attached_bytes);
     return slice_range(whole, 0, json_bytes + attached_bytes);
 }
