@@ -47,7 +47,7 @@ from collections import OrderedDict, deque
 from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Sequence
 from concurrent.futures import Future
 from contextlib import ExitStack, closing, suppress
-from itertools import chain, repeat
+from itertools import chain, islice, repeat
 from typing import Any, BinaryIO, NamedTuple, TypeVar, cast
 from urllib.parse import quote, urlsplit
 
@@ -65,6 +65,7 @@ PAGE = 100
 URLS_MAX = 12
 REQUEST_BYTES_MAX = 64 * 1024
 CHUNK_BYTES = 4 * 1024 * 1024  # How much of a file one request uploads.
+LENT_KEYS_MAX = 3  # In a row. Keys use quota, so a longer run gets a request of its own.
 RECORDS_MAX = 1000  # In a request or a page.
 RECORD_BYTES_MAX = 32 * 1024
 RECORDS_BYTES_MAX = 192 * 1024 - 2  # In a request, with 2 bytes for the size of each record.
@@ -180,6 +181,11 @@ def _encode_request(fields: _Json, records: Sequence[bytes] = ()) -> bytes:
     return b"".join([body, struct.pack(f"<xIH{count}H", 2 + 2 * count + sum(sizes), count, *sizes), *records])
 
 
+def _key_size(key: str) -> int:
+    """Keys count four times toward the size of a request, which keeps their total below 64 KiB."""
+    return 4 * len(f"{json.dumps(key)}, 1000, ")
+
+
 def _decode_response(body: bytes) -> _Json:
     end = body.find(0)  # The attachment follows a NUL and its size.
     with suppress(ValueError):
@@ -255,6 +261,7 @@ class _Write(NamedTuple):
     size: int = 0
     records: Sequence[bytes] = ()
     kind: str = ""  # Consecutive writes of one kind may share a request, unless it is empty.
+    is_key_lent: bool = False  # The caller gave none.
 
 
 class _Append:
@@ -316,6 +323,7 @@ class _Future(Future):  # type: ignore[type-arg]
     """Notes whether the program has seen its error."""
 
     failure: tuple[_Failures, int] | None = None
+    repeats: list[_Future] | None = None  # Of the later appends with the same key and records.
 
     def result(self, timeout: float | None = None) -> Any:
         try:
@@ -459,19 +467,42 @@ class _Window:
     def _take(self, target: str, room: int = 0, everything: bool = False) -> _Job:
         """Remove the writes that fit into room bytes from the queue, and drop those that were canceled."""
         job, queue, count = _Job(target, []), self._queues[target], 0
+        originals: dict[str, tuple[_Future, _Write]] = {}  # By key.
         while queue:
+            if originals and queue[0][1].kind == "numbered":
+                self._lend_keys(queue)
             future, write = queue[0]
             fits = job.size + write.size <= room and count + len(write.records) <= RECORDS_MAX
             if job.writes and not everything and not (fits and write.kind and write.kind == job.writes[0].kind):
                 break
             queue.popleft()
             self._bytes -= write.size + FUTURE_BYTES
-            if future.set_running_or_notify_cancel():
-                job.futures.append(future)
-                job.writes.append(write)
-                job.size += write.size
-                count += len(write.records)
+            if not future.set_running_or_notify_cancel():
+                continue
+            if write.kind == "keyed":  # The server would end the request at a repeated key.
+                original, earlier = originals.setdefault(write.fields["key"], (future, write))
+                if original is not future and earlier.records == write.records:
+                    original.repeats = original.repeats or []
+                    original.repeats.append(future)
+                    continue
+            job.futures.append(future)
+            job.writes.append(write)
+            job.size += write.size
+            count += len(write.records)
         return job
+
+    def _lend_keys(self, queue: deque[tuple[_Future, _Write]]) -> None:
+        """Give random keys to the next appends, if there are only a few until one that has a key. They can then share
+        its request."""
+        kinds = [write.kind for _, write in islice(queue, LENT_KEYS_MAX + 1)]
+        if "keyed" not in kinds or "" in kinds[:kinds.index("keyed")]:
+            return
+        for at in range(kinds.index("keyed")):
+            future, write = queue[at]
+            key = os.urandom(16).hex()
+            queue[at] = future, write._replace(fields={**write.fields, "key": key}, kind="keyed", is_key_lent=True,
+                                               size=write.size + _key_size(key))
+            self._bytes += _key_size(key)
 
     def _resolve(self, future: _Future, target: str, result: object) -> None:
         if isinstance(result, BaseException):
@@ -479,6 +510,8 @@ class _Window:
             future.set_exception(result)
         else:
             future.set_result(result)
+        for later in future.repeats or ():
+            self._resolve(later, target, result._replace(duplicate=True) if isinstance(result, Appended) else result)
 
 
 class _Running(threading.local):
@@ -1744,8 +1777,8 @@ class Streams(_Link):
             raise _refused(413, "BIG", "an append must not exceed 192 KiB, nor a record 32 KiB, but this append has "
                                        f"{size + 2} bytes with the records' sizes, and its largest record {max(sizes)}")
         fields, kind = {"stream": stream}, "numbered"
-        if key is not None:  # Keys count four times, which keeps those of a request below 64 KiB.
-            fields["key"], kind, size = key, "keyed", size + 4 * len(f"{json.dumps(key)}, 1000, ")
+        if key is not None:
+            fields["key"], kind, size = key, "keyed", size + _key_size(key)
         if expect is not None:
             fields, kind = {**fields, **self._epochs.fields(stream, "expect", expect)}, ""
         return _Write(stream, self._append_batch, fields, size, records, kind)
@@ -1813,8 +1846,9 @@ class Streams(_Link):
             self._epochs.note(job.target, reply["last"], epoch)
             while last < reply["last"]:
                 last = reply["last"] if done == len(part) - 1 else last + len(part[done].records)
+                has_own_key = keyed and not part[done].is_key_lent
                 done += 1
-                yield Appended(last, f"{last}@{epoch}", keyed and reply.get("duplicate", False))
+                yield Appended(last, f"{last}@{epoch}", has_own_key and reply.get("duplicate", False))
             batch, most = batch[done:], 2 * done
 
     def _complete_append(self, append: _Append, writes: Sequence[_Write]) -> _Json:

@@ -5,7 +5,8 @@
  * used, so the producer takes a new id.
  *
  * Appends with keys share a request too, and need no number. The server may handle only the leading
- * ones, and the rest are then sent again. */
+ * ones, and the rest are then sent again. A repeated key would end a request, so the repeat waits
+ * for the first one's result instead. So would an append without a key, which borrows a random one. */
 
 import { bytesOf, randomId } from '../base/ids.js';
 import { checkBytes, FIELDS_BYTES_MAX } from '../connection/link.js';
@@ -23,12 +24,15 @@ const FLYING_BYTES_MAX = 6 << 20;
 const APPENDS_MAX = 10000;
 const PRODUCERS_MAX = 100000; // A new producer uses a little quota, so idle ones are kept.
 const REQUEST_BYTES = 2048;
+const LENT_KEYS_MAX = 3; // In a row. Keys use quota, so a longer run gets a request of its own.
 const RECORD_BYTES = 64; // The server's memory for a record, beside its payload.
 
 /**
  * @typedef {object} Append
  * @property {import('./record.js').Packed} records
  * @property {string} [key]
+ * @property {boolean} isKeyLent - the caller gave none
+ * @property {Append[]} [repeats] - later appends with the same key and records
  * @property {{expect?: number, epoch?: number}} at
  * @property {AbortSignal} [signal]
  * @property {boolean} wantsDetails - it resolves with an Appended, and not only with its position
@@ -48,6 +52,10 @@ const keyBytes = ({ key }) => (key === undefined ? 0 : bytesOf(key) + ',1000,'.l
 
 /** An append that may be refused by itself must not take others with it. @param {Append} append */
 const mayShare = ({ at, records }) => at.expect === undefined && records.sizes.length > 0;
+
+/** @param {Append} a @param {Append} b */
+const haveSameRecords = ({ records: a }, { records: b }) =>
+    `${a.sizes}` === `${b.sizes}` && a.payloads.every((byte, at) => byte === b.payloads[at]);
 
 /** Returns a signal that aborts once nobody waits for the batch. @param {Append[]} batch */
 function signalOf(batch) {
@@ -130,6 +138,8 @@ class Producer {
     id = randomId();
     used = 0; // The last number that was given to a request.
     keysMax = RECORDS_MAX; // Shrinks while the server handles only a few keys of each request.
+    /** By key, the unfinished appends that a repeat can wait for. @type {Map<string, Append> | undefined} */
+    originals;
 
     /** @param {Producers} producers @param {string} stream */
     constructor(producers, stream) {
@@ -158,6 +168,7 @@ class Producer {
                 signal,
                 wantsDetails,
                 hasEnded: false,
+                isKeyLent: false,
                 resolve,
                 reject,
             };
@@ -167,12 +178,23 @@ class Producer {
                 const msg = `an append must not exceed 192 KiB, but this one has ${COUNT_BYTES + bytes} bytes with the records' sizes`;
                 throw new Refusal({ code: 413, t: 'BIG', msg, retry: false });
             }
+            this.producers.appends++;
+            if (this.joinOriginal(append)) return;
             this.queue.push(append);
             this.count(append, 1);
-            this.producers.appends++;
             this.producers.schedule(this);
             signal?.addEventListener('abort', () => this.cancel(append));
         });
+    }
+
+    /** Returns whether the append repeats an unfinished one, and will get its result. @param {Append} append */
+    joinOriginal(append) {
+        if (append.key === undefined || append.signal || !mayShare(append)) return false;
+        const original = (this.originals ??= new Map()).get(append.key);
+        if (!original) this.originals.set(append.key, append);
+        if (!original || !haveSameRecords(original, append)) return false;
+        (original.repeats ??= []).push(append);
+        return true;
     }
 
     /** @param {Append} append @param {1 | -1} sign - whether it joins or leaves the queue */
@@ -192,6 +214,8 @@ class Producer {
     end(append) {
         if (!append.hasEnded) this.producers.appends--;
         append.hasEnded = true;
+        if (append.key !== undefined && this.originals?.get(append.key) === append)
+            this.originals.delete(append.key);
         return append;
     }
 
@@ -235,6 +259,7 @@ class Producer {
         let [attached, json, count] = [COUNT_BYTES, this.overhead, 0];
         for (; this.taken < this.queue.length; this.taken++) {
             const append = this.queue[this.taken];
+            if (append.key === undefined && batch[0]?.key !== undefined) this.lendKeys();
             attached += attachedBytes(append);
             json += keyBytes(append);
             count += append.records.sizes.length;
@@ -249,6 +274,15 @@ class Producer {
         if (2 * this.taken >= this.queue.length)
             [this.queue, this.taken] = [this.queue.slice(this.taken), 0];
         return batch;
+    }
+
+    /** Gives keys to the next appends, if there are only a few until one that has a key. */
+    lendKeys() {
+        const next = this.queue.slice(this.taken, this.taken + LENT_KEYS_MAX + 1);
+        const count = next.findIndex(({ key }) => key !== undefined);
+        if (count < 0 || !next.slice(0, count + 1).every(mayShare)) return;
+        for (const append of next.slice(0, count))
+            [append.key, append.isKeyLent] = [randomId(), true];
     }
 
     /** @param {Append[]} batch @param {Append} append */
@@ -300,17 +334,20 @@ class Producer {
         let [position, count] = [first - 1, 0];
         this.link.epochs.note(this.stream, last, epoch);
         while (count < batch.length && (count === 0 || position < last)) {
-            const { records, key, wantsDetails, resolve } = this.end(batch[count++]);
-            position += records.sizes.length;
-            const isDuplicate = duplicate && key !== undefined;
-            resolve(
-                wantsDetails
-                    ? { position, cursor: `${position}@${epoch}`, duplicate: isDuplicate }
-                    : position,
-            );
+            const append = batch[count++];
+            position += append.records.sizes.length;
+            const hasOwnKey = append.key !== undefined && !append.isKeyLent;
+            this.resolve(append, position, epoch, duplicate && hasOwnKey);
+            append.repeats?.forEach((repeat) => this.resolve(repeat, position, epoch, true));
         }
         if (count < batch.length || count >= this.keysMax) this.keysMax = 2 * count;
         return count;
+    }
+
+    /** @param {Append} append @param {number} position @param {number} epoch @param {boolean} duplicate */
+    resolve(append, position, epoch, duplicate) {
+        const { wantsDetails, resolve } = this.end(append);
+        resolve(wantsDetails ? { position, cursor: `${position}@${epoch}`, duplicate } : position);
     }
 
     /**
@@ -325,7 +362,8 @@ class Producer {
         if (producer === this.id && error.t !== 'HEAD') [this.id, this.used] = [randomId(), 0];
         // An earlier request has failed, or a restore, an expiry or a deletion has lost its number.
         if (error.t === 'GAP' && n > 1) return 0;
-        for (const append of batch) this.end(append).reject(error);
+        for (const append of batch.flatMap((one) => [one, ...(one.repeats ?? [])]))
+            this.end(append).reject(error);
         return batch.length;
     }
 }

@@ -199,6 +199,16 @@ class Window(unittest.TestCase):
         self.assertEqual([futures[n].result().duplicate for n in (3, 5)], [False, True])
         self.assertEqual(self.stored(), [*range(7)])
 
+    def test_repeated_keys_and_appends_without_one_share_requests(self):
+        self.hold()
+        futures = [self.streams.append_async(self.name, [n], key=key) for n in range(1, 301)
+                   for key in ([None] if n % 2 == 0 else [f"k{n}"] * 2)]
+        self.gate.set()
+        expected = [(n + 1, repeated) for n in range(1, 301) for repeated in [False, True][:1 + n % 2]]
+        self.assertEqual([(one.result(60).position, one.result().duplicate) for one in futures], expected)
+        self.assertLess(self.requests[APPENDS] + self.requests[APPEND], 5)
+        self.assertEqual(self.stored(), [*range(301)])
+
     def test_shared_requests_stay_within_the_limits(self):
         statuses, real_error = [], parley_client._error_of
         self.enterContext(mock.patch.object(parley_client, "_error_of",

@@ -170,6 +170,28 @@ test('keyed appends share requests, and are stored once and in order', LIMIT, as
     assert.deepEqual(stored, numbers(4002));
 });
 
+test('repeated keys and appends without one share requests', LIMIT, async (t) => {
+    let requests = 0;
+    const url = await faultyProxy(t, cluster.origin(), (op) =>
+        op === 'stream.append' && ++requests === 1 ? 'lose' : undefined,
+    );
+    const streams = new Streams(url, token);
+    t.after(() => streams.close());
+    const keysOf = (n) => (n % 2 === 0 ? [undefined] : [`k${n}`, `k${n}`]);
+    const calls = numbers(300).flatMap((n) => keysOf(n).map((key) => ({ n, key })));
+    const results = await Promise.all(
+        calls.map(({ n, key }) => streams.appendWithResult('mixed', [n], { key })),
+    );
+    // Every key was stored by the attempt whose response was lost.
+    assert.deepEqual(
+        results.map(({ position, duplicate }) => [position, duplicate]),
+        calls.map(({ n, key }) => [n, key !== undefined]),
+    );
+    assert.ok(requests < 6, `${requests} requests`);
+    const stored = await Array.fromAsync(streams.read('mixed'), (record) => record.json());
+    assert.deepEqual(stored, numbers(300));
+});
+
 /* With one request in flight, the proxy would never see a second one. */
 test('appends, messages and pages do not wait for each other', LIMIT, async (t) => {
     let [op, answers, seen] = ['', 0, 0];
