@@ -2,6 +2,7 @@
 #include "chatd/front.h"
 
 #include "chatd/bots/relay.h"
+#include "chatd/bots/socket_mode.h"
 #include "chatd/health/job.h"
 #include "chatd/limits/ledger.h"
 #include "chatd/notify/push.h"
@@ -22,8 +23,10 @@ static const struct job *const JOBS[] = {&HEALTH_JOB,    &OUTBOX_JOB, &SWEEPS_JO
 
 int front_worker_create(const struct front *front, bool first, struct worker **out)
 {
-    return worker_create(front, ops_line, ops_request, first ? JOBS : NULL,
-                         first ? ARRAY_COUNT(JOBS) : 0, out);
+    int err = worker_create(front, ops_line, ops_request, first ? JOBS : NULL,
+                            first ? ARRAY_COUNT(JOBS) : 0, out);
+    if (err == 0) transport_sockets((*out)->transport, &SOCKET_MODE_HANDLERS);
+    return err;
 }
 
 int front_in_lockstep(struct lockstep *lockstep, int argc, char **argv)

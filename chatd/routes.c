@@ -250,6 +250,8 @@ void ops_request(struct worker *worker, struct request *request, const struct as
         return;
     } else if (find_serve(worker, request, asked))
         return;
+    else if (is_files(path) && files_serve_slack_upload(worker, request, asked))
+        return;
     else if (is_files(path) && (has_credentials || asked->head->method == HTTP_OPTIONS)) {
         files_request(worker, request, asked, &visitor);
         return;

@@ -1,7 +1,9 @@
 # admin/users/: the commands for users, bots, invitations, organization settings and the audit log.
 target_sources(parley PRIVATE
+  app_add.c
   audit.c
   bot_add.c
+  bot_bind.c
   bot_list.c
   bot_setup.c
   bot_token.c

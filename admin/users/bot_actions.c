@@ -28,6 +28,8 @@ static int choose_key(struct db_txn *txn, struct slice bot, bool slack,
     int err = db_get(txn->task, slice_str(HOOKS_STREAM), app_key, &app);
     if (err == 0) err = action_server_read(txn->task, bot, &old);
     if (err != 0) return err;
+    server->events_since_ms = old.events_since_ms;
+    server->events = old.events;
     (slack ? slack_key_make : secret_key_make)(made);
     server->key = app.version != 0            ? app.value
                   : old.key.len > 0 && !slack ? old.key

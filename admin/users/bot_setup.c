@@ -6,6 +6,7 @@
 #include "admin/cli/find_chat.h"
 #include "admin/users/display_name.h"
 #include "admin/users/people.h"
+#include "chatd/bots/action_server.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/membership.h"
 #include "chatd/bots/relay.h"
@@ -88,8 +89,6 @@ int bot_check_options(const struct cli *cli, bool needs_server)
     const struct bot_options *options = cli->options;
     if (options->groups.count != 1)
         return cli_fail(EXIT_USAGE, "--chat CHAT is required, exactly once");
-    if (has_app(options) && !options->slack)
-        return cli_fail(EXIT_USAGE, "--app requires --format slack");
     bool web = starts_with(options->to, "https://") || starts_with(options->to, "http://");
     if (needs_server && (!web || strlen(options->to) > RELAY_URL_BYTES_MAX))
         return cli_fail(EXIT_USAGE, "--to is required, with the server's http:// or https:// URL");
@@ -111,13 +110,17 @@ static int find_app(struct cli_link *link, const char *name, struct bot_setup *s
                         "was removed; see `parley bot list`",
                         name);
     memcpy(setup->secret, secret.value.data, secret.value.len);
-    return 0;
+    struct action_server server;
+    err = action_server_read(link->task, setup->bot.id, &server);
+    setup->gets_all_events = server.events != 0;
+    return err == 0 ? 0 : cli_fail(EXIT_FAILED, "--app %s: %s", name, err_text(err));
 }
 
 int bot_setup_begin(struct cli *cli, struct bot_setup *setup)
 {
     const struct bot_options *options = cli->options;
     const struct bot_groups *groups = &options->groups;
+    setup->slack |= options->slack || has_app(options);
     int rv = display_name(cli->words[0] != NULL ? cli->words[0] : options->app, &setup->bot.name);
     if (rv == 0) rv = cli_connect_to_change(cli);
     if (rv == 0) rv = bot_apply_limits(cli, &options->limits, &setup->bot);
@@ -146,10 +149,12 @@ int bot_setup_finish(struct cli *cli, struct bot_setup *setup)
     const char *name = task_copy(cli->link->task, setup->bot.name).data;
     struct task *task = cli->link->task;
     struct audit *audit;
-    const char *target = strcmp(setup->action, "bot.add") == 0 ? "" : setup->groups[0];
+    const char *target = strcmp(setup->action, "bot.add") == 0 ? ""
+                         : starts_with(setup->action, "bot.")  ? setup->bot.id.data
+                                                               : setup->groups[0];
     int rv = record_begin(cli, cli->link, setup->action, target, name, &audit);
     if (rv != 0) return rv;
-    if (!has_app(options)) (options->slack ? slack_key_make : secret_key_make)(setup->secret);
+    if (!has_app(options)) (setup->slack ? slack_key_make : secret_key_make)(setup->secret);
     setup->bot.provisional = true;
     int err = has_app(options) ? 0 : bot_create(task, &setup->bot);
     bool created = !has_app(options) && err == 0;
@@ -158,7 +163,7 @@ int bot_setup_finish(struct cli *cli, struct bot_setup *setup)
                              slice_str("operator"), &setup->joined);
     if (err == 0 && setup->configure != NULL) {
         struct db_txn *txn = db_txn(task, slice_str(HOOKS_STREAM));
-        if (options->slack)
+        if (setup->slack)
             db_set(txn, db_name(task, HOOKS_APP, setup->bot.id), slice_str(setup->secret));
         err = setup->configure(cli, setup, txn);
         if (err == 0) err = db_commit(txn);
@@ -168,7 +173,23 @@ int bot_setup_finish(struct cli *cli, struct bot_setup *setup)
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", name, err_text(err));
 }
 
-int bot_print_slack_app(const struct bot_setup *setup)
+int bot_drop_webhooks(struct db_txn *txn, struct slice bot, struct slice chat)
+{
+    struct db_scan *scan = db_scan(
+        txn->task, query_attributes(slice_str(HOOKS_STREAM), slice_str(HOOKS_TARGET), RELAYS_MAX));
+    struct relay_target old;
+    struct slice id;
+    for (struct item_view item; db_next_item(scan, &item);) {
+        if (!key_strip(item.key, HOOKS_TARGET, &id) || relay_decode(item.value, &old) != 0 ||
+            !slice_equal(old.bot, bot) || (chat.len > 0 && !slice_equal(old.chat, chat)))
+            continue;
+        db_drop(txn, db_name(txn->task, HOOKS_PROGRESS, id));
+        db_drop(txn, db_name(txn->task, HOOKS_TARGET, id));
+    }
+    return scan->err;
+}
+
+int bot_print_slack_app(const struct bot_setup *setup, bool socket_mode)
 {
     char verification[SECRET_HASH_BYTES + 1], api[CLI_PATH_BYTES + sizeof(SLACK_API_PATH)];
     const char *id = setup->bot.id.data, *token = setup->bot.token.data;
@@ -179,7 +200,7 @@ int bot_print_slack_app(const struct bot_setup *setup)
     return output_result(
         json_pack("{s:s, s:s, s:s, s:s, s:o}", "user", id, "secret", setup->secret, "token", token,
                   "verification_token", verification, "api_url", json_of_text(slice_str(api))),
-        "SLACK_SIGNING_SECRET=%s\nSLACK_BOT_TOKEN=%s\nSLACK_API_URL=%s\n"
-        "SLACK_VERIFICATION_TOKEN=%s\n",
-        setup->secret, token, api, verification);
+        "SLACK_SIGNING_SECRET=%s\nSLACK_BOT_TOKEN=%s\nSLACK_API_URL=%s\n%s=%s\n", setup->secret,
+        token, api, socket_mode ? "SLACK_APP_TOKEN" : "SLACK_VERIFICATION_TOKEN",
+        socket_mode ? token : verification);
 }

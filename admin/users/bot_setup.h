@@ -36,6 +36,7 @@ struct bot_options {
     /* The value of --app (a Slack app's bot), or empty. NULL if the command has no such option. */
     const char *app;
     bool mentions, remove;
+    unsigned events; /* --events, as in struct action_server. */
     struct limit_options limits;
 };
 /* The --chat option, which may be repeated. */
@@ -63,10 +64,13 @@ struct bot_setup {
     /* Optional callback that adds the bot's settings to `txn`, a transaction on HOOKS_STREAM. It
      * runs after the bot has joined its groups. Returns 0 or an ERR_*. */
     int (*configure)(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn);
+    bool
+        slack; /* It is a Slack app. bot_setup_begin also sets this for --format slack and --app. */
     char page[CLI_PATH_BYTES];          /* The web client's URL, if the command needs it. */
     const char *groups[BOT_GROUPS_MAX]; /* The groups' ids, set by bot_setup_begin. */
     /* The seq of the bot's join event in the last group, or 0 if it was already a member. */
     seq_t joined;
+    bool gets_all_events;             /* The app of --app was set up with `parley app add`. */
     char secret[SLACK_KEY_BYTES + 1]; /* Signs the requests to the bot's server. */
 };
 
@@ -92,6 +96,9 @@ MUST_CHECK int bot_setup_begin(struct cli *cli, struct bot_setup *setup);
 MUST_CHECK int bot_setup_finish(struct cli *cli, struct bot_setup *setup);
 /* Print the settings of a Slack app, as the environment variables that Slack's Bolt framework
  * reads. */
-MUST_CHECK int bot_print_slack_app(const struct bot_setup *setup);
+MUST_CHECK int bot_print_slack_app(const struct bot_setup *setup, bool socket_mode);
+/* Make `txn` drop a Slack app's outgoing webhook in `chat`, or all of them if that is empty.
+ * Returns 0 or an ERR_*. */
+MUST_CHECK int bot_drop_webhooks(struct db_txn *txn, struct slice bot, struct slice chat);
 
 #endif /* ADMIN_USERS_BOT_SETUP_H_ */

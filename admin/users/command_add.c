@@ -5,7 +5,8 @@
 
 static const struct command_option OPTIONS[] = {
     BOT_CHAT_OPTION("Add the command to the channel with this id or title (required)"),
-    {"to", "URL", "Send each use of the command to the server at URL (required)",
+    {"to", "URL",
+     "Send each use of the command to the server at URL (default: the server of --app)",
      OPTION_TEXT(bot_options, to)},
     BOT_FORMAT_OPTIONS,
     PAGE_URL_OPTION(bot_options),
@@ -44,7 +45,7 @@ static int run(struct cli *cli)
 {
     const struct bot_options *options = cli->options;
     struct slice help = help_of(cli);
-    int rv = bot_check_options(cli, true);
+    int rv = bot_check_options(cli, options->app[0] == '\0' || options->to[0] != '\0');
     if (rv != 0) return rv;
     if (!command_name_valid(slice_str(cli->words[0])))
         return cli_fail(
@@ -58,11 +59,14 @@ static int run(struct cli *cli)
     rv = page_url(cli, options->url, setup.page);
     if (rv == 0) rv = bot_setup_begin(cli, &setup);
     if (rv != 0) return rv;
-    if (!options->slack) setup.bot.chat = slice_str(setup.groups[0]);
+    if (options->to[0] == '\0' && !setup.gets_all_events)
+        return cli_fail(EXIT_USAGE,
+                        "--to is required, unless the app was set up with `parley app add`");
+    if (!setup.slack) setup.bot.chat = slice_str(setup.groups[0]);
     rv = make_room(cli->link->task, slice_str(setup.groups[0]));
     if (rv == 0) rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
-    if (options->slack) return bot_print_slack_app(&setup);
+    if (setup.slack) return bot_print_slack_app(&setup, false);
     struct slice url =
         task_format(cli->link->task, "%s/hooks/%s", setup.page, (const char *)setup.bot.token.data);
     return output_result(json_pack("{s:s, s:s, s:o}", "user", setup.bot.id.data, "secret",

@@ -9,7 +9,7 @@ static const struct command_option OPTIONS[] = {
     {"to", "URL", "Create an outgoing webhook, which posts the channel's events to URL",
      OPTION_TEXT(bot_options, to)},
     BOT_FORMAT_OPTIONS,
-    {"mentions", NULL, "Let an incoming webhook notify people with mentions such as @channel",
+    {"mentions", NULL, "Let plain text such as @channel in an incoming webhook's messages notify",
      OPTION_FLAG(bot_options, mentions)},
     PAGE_URL_OPTION(bot_options),
     {0},
@@ -33,23 +33,6 @@ static int add_incoming(struct cli *cli, const struct bot_options *options)
         (const char *)url.data);
 }
 
-/* A Slack app can have only one webhook per group, so drop the one that `target` replaces. */
-static int drop_app_webhook(struct db_txn *txn, const struct relay_target *target)
-{
-    struct db_scan *scan = db_scan(
-        txn->task, query_attributes(slice_str(HOOKS_STREAM), slice_str(HOOKS_TARGET), RELAYS_MAX));
-    struct relay_target old;
-    struct slice id;
-    for (struct item_view item; db_next_item(scan, &item);) {
-        if (!key_strip(item.key, HOOKS_TARGET, &id) || relay_decode(item.value, &old) != 0 ||
-            !slice_equal(old.bot, target->bot) || !slice_equal(old.chat, target->chat))
-            continue;
-        db_drop(txn, db_name(txn->task, HOOKS_PROGRESS, id));
-        db_drop(txn, db_name(txn->task, HOOKS_TARGET, id));
-    }
-    return scan->err;
-}
-
 static int store_target(const struct cli *cli, const struct bot_setup *setup, struct db_txn *txn)
 {
     const struct bot_options *options = cli->options;
@@ -64,7 +47,8 @@ static int store_target(const struct cli *cli, const struct bot_setup *setup, st
     if (setup->bot.token.len == 0) {
         struct stream_head head;
         int err = db_head(txn->task, target.chat, &head);
-        if (err == 0) err = drop_app_webhook(txn, &target);
+        /* A Slack app can have only one webhook per group. */
+        if (err == 0) err = bot_drop_webhooks(txn, target.bot, target.chat);
         if (err != 0) return err;
         if (target.from == 0) target.from = head.last;
         id = task_format(txn->task, BOT_ID "%015" PRIx64, env_random(txn->task->env) >> 4);
@@ -82,6 +66,10 @@ static int add_outgoing(struct cli *cli, const struct bot_options *options)
     int rv = new_app ? page_url(cli, options->url, setup.page) : 0;
     if (rv == 0) rv = bot_setup_begin(cli, &setup);
     if (rv != 0) return rv;
+    if (setup.gets_all_events)
+        return cli_fail(EXIT_USAGE,
+                        "this app gets the events of every channel that its bot is in: "
+                        "add the bot to the channel instead");
     unsigned count;
     int err = hooks_count(cli->link->task, slice_str(HOOKS_TARGET), RELAYS_MAX, &count);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
@@ -90,7 +78,7 @@ static int add_outgoing(struct cli *cli, const struct bot_options *options)
                         RELAYS_MAX);
     rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
-    if (options->slack) return bot_print_slack_app(&setup);
+    if (setup.slack) return bot_print_slack_app(&setup, false);
     return output_result(json_pack("{s:s, s:s}", "user", setup.bot.id.data, "secret", setup.secret),
                          "%s\n", setup.secret);
 }
@@ -98,7 +86,7 @@ static int add_outgoing(struct cli *cli, const struct bot_options *options)
 static int run(struct cli *cli)
 {
     const struct bot_options *options = cli->options;
-    bool outgoing = options->to[0] != '\0' || options->slack;
+    bool outgoing = options->to[0] != '\0' || options->slack || options->app[0] != '\0';
     if ((cli->words[0] == NULL) == (options->app[0] == '\0'))
         return cli_fail(EXIT_USAGE, "webhook add needs NAME or --app BOT, but not both");
     int rv = bot_check_options(cli, outgoing);

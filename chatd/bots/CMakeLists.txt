@@ -1,8 +1,12 @@
 target_sources(parley_chat PRIVATE
   action_call.c
   action_server.c
+  app_call.c
+  app_events.c
+  app_page.c
   app_reply.c
   bot.c
+  channel_names.c
   click.c
   command.c
   incoming.c
@@ -18,6 +22,16 @@ target_sources(parley_chat PRIVATE
   response_url.c
   signature.c
   slack_api.c
+  slack_api_chat.c
+  slack_api_conversations.c
+  slack_api_files.c
+  slack_api_names.c
+  slack_api_users.c
   slack_controls.c
   slack_event.c
-  slack.c)
+  slack_form.c
+  slack_json.c
+  slack_object.c
+  slack.c
+  socket_mode.c
+  socket_relay.c)

@@ -1,29 +1,36 @@
 /* chatd/bots/action_call.c -- see action_call.h. */
 #include "chatd/bots/action_call.h"
 
-#include <stdlib.h>
-
 #include "chatd/bots/response_url.h"
 #include "chatd/bots/signature.h"
-#include "chatd/bots/slack_event.h"
-#include "chatd/proto/json.h"
+#include "chatd/bots/slack_controls.h"
+#include "chatd/bots/slack_object.h"
 
-enum { ANSWER_MS = 3000 }; /* As in Slack. */
-
-static seq_t thread_of(const struct record_view *message)
+static seq_t seq_in(const struct clicked *clicked, const char *key)
 {
-    return (message->flags & RECORD_LISTED) ? message->ref : 0;
+    return (seq_t)slack_integer(clicked->message, key);
 }
 
 static void write_click(struct rpc *rpc, const struct clicked *clicked, struct buf *out)
 {
+    const char *id;
+    const json_t *option;
     out_key_string(out, "id", clicked->id);
     out_key_string(out, "c", clicked->chat);
-    out_key_uint(out, "s", clicked->message.seq);
-    if (thread_of(&clicked->message) != 0) out_key_uint(out, "th", clicked->message.ref);
+    out_key_uint(out, "s", seq_in(clicked, "s"));
+    if (seq_in(clicked, "th") != 0) out_key_uint(out, "th", seq_in(clicked, "th"));
     out_key_string(out, "u", rpc->user);
     out_key_string(out, "action", json_member_slice(clicked->action, "id"));
     out_key_string(out, "value", json_member_slice(clicked->choice, "value"));
+    if (json_object_size(clicked->state) == 0) return;
+    out_key(out, "state");
+    out_object(out);
+    json_object_foreach(clicked->state, id, option)
+    {
+        out_name(out, slice_str(id));
+        out_string(out, json_member_slice(option, "value"));
+    }
+    out_object_end(out);
 }
 
 struct slice action_json(struct rpc *rpc, const struct clicked *clicked)
@@ -51,96 +58,109 @@ static struct slice parley_body(struct rpc *rpc, const struct clicked *clicked, 
 
 /* ---- Slack's format ---- */
 
-static json_t *string_of(struct slice text)
-{
-    return json_stringn_nocheck(text.len > 0 ? text.data : "", text.len);
-}
-
 static json_t *plain_text(const json_t *choice)
 {
     return json_pack("{s:s, s:s}", "type", "plain_text", "text", json_member_text(choice, "label"));
 }
 
-/* `slack` has the element's type and ids, unless the bot sent its message in Parley's format. */
-static json_t *slack_action(struct task *task, const struct clicked *clicked)
+static json_t *find_option(const json_t *parent, const json_t *value)
+{
+    const json_t *options = json_object_get(parent, "options");
+    for (size_t i = 0; i < json_array_size(options); i++)
+        if (json_equal(json_object_get(json_array_get(options, i), "value"), value))
+            return json_array_get(options, i);
+    return NULL;
+}
+
+/* The option as the app wrote it, unless the bot sent its message in Parley's format. */
+static json_t *slack_option(const json_t *element, const json_t *choice)
+{
+    const json_t *groups = json_object_get(element, "option_groups");
+    const json_t *value = json_object_get(choice, "value");
+    json_t *option = find_option(element, value);
+    for (size_t i = 0; option == NULL && i < json_array_size(groups); i++)
+        option = find_option(json_array_get(groups, i), value);
+    if (option != NULL || json_is_null(choice)) return option ? json_incref(option) : json_null();
+    return json_pack("{s:o, s:s}", "text", plain_text(choice), "value",
+                     json_member_text(choice, "value"));
+}
+
+static json_t *element_of(struct task *task, const json_t *message, const char *id, bool is_menu)
+{
+    json_t *element = controls_find(message, slice_str(id));
+    if (element == NULL)
+        element = json_pack("{s:s, s:s, s:s}", "type", is_menu ? "static_select" : "button",
+                            "action_id", id, "block_id", "");
+    return slack_own(task, element);
+}
+
+static json_t *slack_action(struct task *task, const struct clicked *clicked, const json_t *message)
 {
     bool is_menu = clicked->choice != clicked->action;
-    const char *value = json_member_text(clicked->choice, "value");
-    json_t *action = json_pack("{s:s, s:s, s:s, s:o}", "type", is_menu ? "static_select" : "button",
-                               "action_id", json_member_text(clicked->action, "id"), "block_id", "",
-                               "action_ts", string_of(slack_ts(task, env_wall_ms(task->env), 0)));
-    (void)json_object_update_existing(action, json_object_get(clicked->action, "slack"));
+    json_t *action = element_of(task, message, json_member_text(clicked->action, "id"), is_menu);
+    slack_set(action, "action_ts", slack_ts(task, env_wall_ms(task->env), 0));
     if (is_menu) {
-        json_object_set_new(
-            action, "selected_option",
-            json_pack("{s:o, s:s}", "text", plain_text(clicked->choice), "value", value));
-        return action;
+        json_object_set_new(action, "selected_option", slack_option(action, clicked->choice));
+        json_object_del(action, "options");
+        json_object_del(action, "option_groups");
+    } else if (json_object_get(action, "text") == NULL) {
+        json_object_set_new(action, "text", plain_text(clicked->action));
+        json_object_set(action, "value", json_object_get(clicked->action, "value"));
     }
-    json_object_set_new(action, "text", plain_text(clicked->action));
-    if (value[0] != '\0') json_object_set_new(action, "value", json_string(value));
     return action;
 }
 
-/* The message as the app posted it. `root` is the record of its thread's root, if it has one. */
-static json_t *slack_message(struct task *task, const struct clicked *clicked,
-                             const struct record_view *root)
+static json_t *slack_state(struct task *task, const struct clicked *clicked, const json_t *message)
 {
-    const struct record_view *record = &clicked->message;
-    json_t *message = json_pack("{s:s}", "text", json_member_text(clicked->body, "text"));
-    (void)json_object_update(message, json_object_get(clicked->body, "slack"));
-    json_object_set_new(message, "type", json_string("message"));
-    json_object_set_new(message, "user", string_of(clicked->bot));
-    json_object_set_new(message, "bot_id", string_of(clicked->bot));
-    json_object_set_new(message, "ts", string_of(slack_ts(task, record->time_ms, record->seq)));
-    if (root->seq != 0)
-        json_object_set_new(message, "thread_ts",
-                            string_of(slack_ts(task, root->time_ms, root->seq)));
-    return message;
+    json_t *values = json_object();
+    const json_t *choice;
+    const char *id;
+    json_object_foreach(clicked->state, id, choice)
+    {
+        const json_t *element = element_of(task, message, id, true);
+        const char *block = json_member_text(element, "block_id");
+        if (json_object_get(values, block) == NULL)
+            json_object_set_new(values, block, json_object());
+        json_object_set_new(json_object_get(values, block), json_member_text(element, "action_id"),
+                            json_pack("{s:s, s:o}", "type", "static_select", "selected_option",
+                                      slack_option(element, choice)));
+    }
+    return json_pack("{s:o}", "values", values);
 }
 
-static int slack_body(struct rpc *rpc, const struct clicked *clicked, struct slice key,
-                      struct slice url, struct slice *body)
+static int slack_click(struct rpc *rpc, const struct clicked *clicked,
+                       const struct action_server *server, json_t **out)
 {
     struct task *task = rpc->task;
-    struct record_view root = {0};
-    struct item_view title;
+    const struct slack_view view = {task, clicked->chat, clicked->bot, .site = server->site};
+    bool is_private = clicked->private_id.len > 0;
     char token[SECRET_HASH_BYTES + 1];
+    struct item_view title;
+    json_t *message;
     int err = db_get(task, clicked->chat, slice_str(CHAT_TITLE), &title);
-    if (err == 0 && thread_of(&clicked->message) != 0)
-        err = slack_read_record(task, clicked->chat, clicked->message.ref, &root);
+    if (err == 0) err = slack_object(&view, clicked->message, &message);
     if (err != 0) return err;
-    json_t *message = slack_message(task, clicked, &root);
     json_t *container = json_pack("{s:s, s:O, s:O*, s:o, s:b}", "type", "message", "message_ts",
                                   json_object_get(message, "ts"), "thread_ts",
                                   json_object_get(message, "thread_ts"), "channel_id",
-                                  string_of(clicked->chat), "is_ephemeral", false);
+                                  slack_string(clicked->chat), "is_ephemeral", is_private);
     /* Both of the user's names are the id, because anyone can take any display name. */
-    json_t *user =
-        json_pack("{s:o, s:o, s:o, s:s}", "id", string_of(rpc->user), "username",
-                  string_of(rpc->user), "name", string_of(rpc->user), "team_id", SLACK_TEAM);
+    json_t *id = slack_own(task, slack_string(rpc->user));
+    json_t *user = json_pack("{s:O, s:O, s:O, s:s}", "id", id, "username", id, "name", id,
+                             "team_id", SLACK_TEAM);
     json_t *channel =
-        json_pack("{s:o, s:o}", "id", string_of(clicked->chat), "name",
-                  string_of(title.version != 0 ? title.value : slice_str("directmessage")));
-    json_t *payload = json_pack("{s:s, s:{s:s, s:s}, s:b, s:{s:{}}}", "type", "block_actions",
-                                "team", "id", SLACK_TEAM, "domain", SLACK_TEAM,
-                                "is_enterprise_install", false, "state", "values");
-    json_object_set_new(payload, "token", string_of(slack_verification_token(key, token)));
-    json_object_set_new(payload, "api_app_id", string_of(clicked->bot));
-    json_object_set_new(payload, "trigger_id", string_of(clicked->id));
-    json_object_set_new(payload, "response_url", string_of(url));
-    json_object_set_new(payload, "user", user);
-    json_object_set_new(payload, "channel", channel);
-    json_object_set_new(payload, "container", container);
-    json_object_set_new(payload, "message", message);
-    json_object_set_new(payload, "actions", json_pack("[o]", slack_action(task, clicked)));
-    char *text = json_dumps(payload, JSON_COMPACT);
-    json_decref(payload);
-    if (text == NULL) return ERR_CORRUPT;
-    struct buf *form = task_buf(task);
-    buf_str(form, "payload=");
-    buf_percent(form, slice_str(text), "-._");
-    free(text);
-    *body = buf_bytes(form);
+        json_pack("{s:o, s:o}", "id", slack_string(clicked->chat), "name",
+                  slack_string(title.version != 0 ? title.value : slice_str("directmessage")));
+    *out = slack_own(
+        task,
+        json_pack("{s:s, s:{s:s, s:s}, s:b, s:o, s:o, s:o, s:o, s:[O], s:O*}", "type",
+                  "block_actions", "team", "id", SLACK_TEAM, "domain", SLACK_TEAM,
+                  "is_enterprise_install", false, "user", user, "channel", channel, "container",
+                  container, "state", slack_state(task, clicked, message), "actions",
+                  slack_action(task, clicked, message), "message", is_private ? NULL : message));
+    slack_set(*out, "token", slack_verification_token(server->key, token));
+    slack_set(*out, "api_app_id", clicked->bot);
+    slack_set(*out, "trigger_id", clicked->id);
     return 0;
 }
 
@@ -148,31 +168,33 @@ int action_request(struct rpc *rpc, const struct clicked *clicked,
                    const struct action_server *server, struct outgoing_request *out)
 {
     struct task *task = rpc->task;
-    struct signed_headers *headers = task_alloc(task, sizeof(*headers));
     const struct invocation invocation = {.chat = clicked->chat,
                                           .bot = clicked->bot,
                                           .user = rpc->user,
-                                          .message = clicked->message.seq,
-                                          .thread = thread_of(&clicked->message)};
+                                          .message = seq_in(clicked, "s"),
+                                          .thread = seq_in(clicked, "th"),
+                                          .private_id = clicked->private_id};
+    struct app_call call = {APP_CALL_CLICK, .server = server};
     struct slice path;
     int err = response_url_create(task, &invocation, &path);
     if (err != 0) return err;
     struct slice url = db_name(task, task_copy(task, server->site).data, path);
+    if (is_slack_key(server->key)) {
+        err = slack_click(rpc, clicked, server, &call.payload);
+        if (err != 0) return err;
+        slack_set(call.payload, "response_url", url);
+        *out = app_request(task, rpc->worker, &call);
+        return 0;
+    }
+    struct signed_headers *headers = task_alloc(task, sizeof(*headers));
     *out = (struct outgoing_request){.reach = &rpc->worker->front->config->reach,
                                      .url = task_copy(task, server->url).data,
                                      .headers = headers->lines,
-                                     .limit_ms = ANSWER_MS,
+                                     .body = parley_body(rpc, clicked, url),
+                                     .limit_ms = APP_ANSWER_MS,
                                      /* libcurl would send it again if a reused connection broke. */
                                      .own_connection = true,
                                      .bytes_max = SLACK_REQUEST_BYTES_MAX};
-    if (!is_slack_key(server->key)) {
-        out->body = parley_body(rpc, clicked, url);
-        sign_request(headers, clicked->id.data, env_wall_ms(task->env), server->key, out->body);
-        return 0;
-    }
-    err = slack_body(rpc, clicked, server->key, url, &out->body);
-    if (err == 0)
-        sign_slack_request(headers, "Content-Type: application/x-www-form-urlencoded",
-                           env_wall_ms(task->env), server->key, out->body);
-    return err;
+    sign_request(headers, clicked->id.data, env_wall_ms(task->env), server->key, out->body);
+    return 0;
 }

@@ -50,16 +50,6 @@ void hook_send_fields(struct buf *out, struct slice chat, const char *key, struc
     out_object_end(out);
 }
 
-static void put_mentions(struct buf *out, const json_t *mentions)
-{
-    if (json_array_size(mentions) == 0) return;
-    out_key(out, "ment");
-    out_array(out);
-    for (size_t i = 0; i < json_array_size(mentions); i++)
-        out_string(out, json_slice(json_array_get(mentions, i)));
-    out_array_end(out);
-}
-
 struct hook_request {
     struct worker *worker;
     struct request *request;
@@ -156,8 +146,9 @@ static void lookup_done(struct client_query *lookup, int err)
         put_send_fields(&hook->fields, chat, hook->key, buf_bytes(&hook->message.text),
                         buf_bytes(&hook->message.name));
         out_key_bool(&hook->fields, "keep_unread", false); /* A webhook never reads. */
-        if (find_item(rows, slice_str(USER_HOOK_MENTIONS)).key.len > 0)
-            put_mentions(&hook->fields, hook->message.mentions);
+        slack_write_mentions(&hook->message,
+                             find_item(rows, slice_str(USER_HOOK_MENTIONS)).key.len > 0,
+                             &hook->fields);
         out_object_end(&hook->fields);
         env_timer_init(&hook->retry, send_attempt);
         send_attempt(&hook->retry);

@@ -5,7 +5,7 @@
 #include "chatd/db/roster.h"
 #include "log/base/bytes.h"
 
-enum { PAGE_GROUPS = 100, SEARCHED_GROUPS_MAX = 1000 };
+enum { PAGE_GROUPS = 100 };
 
 int bot_join_group(struct task *task, struct slice chat, struct slice id, struct slice by,
                    seq_t *seq)
@@ -60,42 +60,6 @@ static int each_chat(struct task *task, struct slice id, struct slice by, const 
 int bot_leave_groups(struct task *task, struct slice id, struct slice by)
 {
     return each_chat(task, id, by, USER_GROUPS, leave_group);
-}
-
-/* An ambiguous name fails with ERR_EXISTS. Anyone can add the bot to another group with the same
- * name, so picking one of the groups could leak the bot's messages. For the same reason, a private
- * group does not inherit the name of an archived group that the bot had joined earlier. */
-int bot_find_group(struct task *task, struct slice id, struct slice title, struct slice *chat)
-{
-    struct slice wanted = group_title_normalized(task, title), group;
-    struct slice stream = db_name(task, USER_STREAM, id);
-    struct db_scan *scan =
-        db_scan(task, query_attributes(stream, slice_str(USER_GROUPS), PAGE_GROUPS));
-    struct buf *found = task_buf(task);
-    unsigned searched = 0;
-    uint64_t first_archived = UINT64_MAX, private_match = 0; /* Versions in the bot's chat list. */
-    if (wanted.len == 0) return ERR_NOT_FOUND;
-    const struct task_block *mark = task_mark(task);
-    for (struct item_view item, name; db_next_item(scan, &item); task_free_since(task, mark)) {
-        struct listing listing;
-        struct group_state state;
-        if (!key_strip(item.key, USER_CHAT, &group)) break;
-        if (listing_decode(item.value, &listing) != 0 || !listing.member) continue;
-        if (++searched > SEARCHED_GROUPS_MAX) return ERR_TOO_BIG;
-        int err = db_get(task, group, slice_str(CHAT_TITLE), &name);
-        if (err == 0 && !slice_equal(group_title_normalized(task, name.value), wanted)) continue;
-        if (err == 0) err = group_state_read(task, group, &state);
-        if (err != 0 && err != ERR_NO_STREAM) return err;
-        if (err == 0 && state.archived && item.version < first_archived)
-            first_archived = item.version;
-        if (err != 0 || state.archived) continue;
-        if (found->len > 0) return ERR_EXISTS;
-        buf_append(found, group);
-        if (!state.rules.open) private_match = item.version;
-    }
-    if (first_archived < private_match) return ERR_EXISTS;
-    *chat = buf_bytes(found);
-    return scan->err == 0 && found->len == 0 ? ERR_NOT_FOUND : scan->err;
 }
 
 /* ---- transferring a bot to a new owner ---- */

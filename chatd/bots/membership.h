@@ -16,11 +16,6 @@ MUST_CHECK int bot_join_group(struct task *task, struct slice chat, struct slice
 /* Remove the bot from every group in its chat list, except the groups that it owns. Returns
  * ERR_NO_STREAM if the bot does not exist. */
 MUST_CHECK int bot_leave_groups(struct task *task, struct slice id, struct slice by);
-/* Search the bot's unarchived groups for `title`, ignoring case and accents. *chat is in the task's
- * memory. Returns ERR_NOT_FOUND if no group matches, ERR_EXISTS if several match, and ERR_TOO_BIG
- * if the bot is in more than 1,000 groups. */
-MUST_CHECK int bot_find_group(struct task *task, struct slice id, struct slice title,
-                              struct slice *chat);
 /* Prepare the bot for its new owner, `adopter`. The new owner must not gain access to any messages
  * through the bot. So the bot leaves each private group unless `adopter` is a member. Elsewhere, it
  * loses access to the messages that `adopter` cannot read. It is safe to call this again. */

@@ -4,23 +4,19 @@
  * The request to that server is signed (chatd/bots/signature.h). The response is in Slack's format,
  * and is either shown only to the user or posted to the group by the command's bot. Each command
  * has the same rate limit as a webhook. Tests: hooks_test, web_bolt_test. */
+#include "chatd/bots/app_call.h"
 #include "chatd/bots/app_reply.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/response_url.h"
 #include "chatd/bots/signature.h"
-#include "chatd/bots/slack_event.h"
+#include "chatd/bots/slack_object.h"
 #include "chatd/live/silence.h"
-#include "chatd/net/outgoing.h"
 #include "chatd/proto/limits.h"
 #include "chatd/rpc/rpc.h"
+#include "chatd/slack/body.h"
 #include "log/base/bytes.h"
 
-enum {
-    QUEUED_MAX = 128, /* The most commands that one user can have running or queued. */
-    /* The timeout for the command's server. A slower server must reply later, through its webhook
-     * or response_url. */
-    ANSWER_MS = 3000,
-};
+enum { QUEUED_MAX = 128 }; /* The most commands that one user can have running or queued. */
 
 static const char NO_COMMAND[] = "no such command in this chat";
 
@@ -89,80 +85,67 @@ static struct slice request_body(struct rpc *rpc)
     return buf_bytes(out);
 }
 
-static int slack_request_body(struct rpc *rpc, const struct slash_command *command,
-                              struct slice *body)
+/* A command without a URL belongs to an app that has one server for everything. */
+static int slack_request(struct rpc *rpc, const struct slash_command *command,
+                         struct slice private_id, struct outgoing_request *out)
 {
     struct task *task = rpc->task;
     const struct invocation invocation = {.chat = arg_text(rpc->args, "c"),
                                           .name = arg_text(rpc->args, "name"),
                                           .bot = command->bot,
-                                          .user = rpc->user};
+                                          .user = rpc->user,
+                                          .private_id = private_id};
+    struct action_server server = {command->url, command->key, .site = command->site};
     char token[SECRET_HASH_BYTES + 1], trigger[SECRET_BYTES + 1];
     struct item_view title;
     struct slice path;
     int err = db_get(task, invocation.chat, slice_str(CHAT_TITLE), &title);
+    if (err == 0 && command->url.len == 0) err = action_server_read(task, command->bot, &server);
     if (err == 0) err = response_url_create(task, &invocation, &path);
     /* The command has not run yet, so report a definite failure instead of an unknown outcome. */
     if (err != 0) return err == ERR_UNKNOWN ? ERR_NO_LEADER : err;
     secret_make(trigger);
-    const struct {
-        const char *name;
-        struct slice value;
-    } fields[] = {
-        {"token", slack_verification_token(command->key, token)},
-        {"team_id", slice_str(SLACK_TEAM)},
-        {"team_domain", slice_str(SLACK_TEAM)},
-        {"channel_id", invocation.chat},
-        {"channel_name", title.value},
-        {"user_id", rpc->user},
-        /* Send the user id here too. Apps use this field for authorization, and a display name
-         * could be spoofed. */
-        {"user_name", rpc->user},
-        {"command", db_name(task, "/", invocation.name)},
-        {"text", arg_text(rpc->args, "text")},
-        {"api_app_id", command->bot},
-        {"is_enterprise_install", slice_str("false")},
-        {"response_url", db_name(task, task_copy(task, command->site).data, path)},
-        {"trigger_id", slice_str(trigger)},
-    };
-    struct buf *form = task_buf(task);
-    for (size_t i = 0; i < ARRAY_COUNT(fields); i++) {
-        buf_printf(form, "%s%s=", i == 0 ? "" : "&", fields[i].name);
-        buf_percent(form, fields[i].value, "-._");
-    }
-    *body = buf_bytes(form);
+    json_t *payload = slack_own(
+        task, json_pack("{s:s, s:s, s:s, s:s}", "team_id", SLACK_TEAM, "team_domain", SLACK_TEAM,
+                        "is_enterprise_install", "false", "trigger_id", trigger));
+    slack_set(payload, "token", slack_verification_token(server.key, token));
+    slack_set(payload, "channel_id", invocation.chat);
+    slack_set(payload, "channel_name", title.value);
+    slack_set(payload, "user_id", rpc->user);
+    /* Apps use this field for authorization, and a display name could be spoofed. */
+    slack_set(payload, "user_name", rpc->user);
+    slack_set(payload, "command", db_name(task, "/", invocation.name));
+    slack_set(payload, "text", arg_text(rpc->args, "text"));
+    slack_set(payload, "api_app_id", command->bot);
+    slack_set(payload, "response_url", db_name(task, task_copy(task, server.site).data, path));
+    *out = app_request(task, rpc->worker,
+                       &(struct app_call){APP_CALL_COMMAND, &server, .payload = payload});
     return 0;
 }
 
-static int write_request(struct rpc *rpc, const struct slash_command *command,
-                         struct signed_headers *headers, struct outgoing_request *request)
+static struct outgoing_request parley_request(struct rpc *rpc, const struct slash_command *command)
 {
-    if (is_slack_key(command->key)) {
-        int err = slack_request_body(rpc, command, &request->body);
-        if (err != 0) return err;
-        request->bytes_max = SLACK_REQUEST_BYTES_MAX;
-        sign_slack_request(headers, "Content-Type: application/x-www-form-urlencoded",
-                           env_wall_ms(rpc->task->env), command->key, request->body);
-        return 0;
-    }
+    struct signed_headers *headers = task_alloc(rpc->task, sizeof(*headers));
+    struct outgoing_request request = {.reach = &rpc->worker->front->config->reach,
+                                       .url = task_copy(rpc->task, command->url).data,
+                                       .headers = headers->lines,
+                                       .body = request_body(rpc),
+                                       .limit_ms = APP_ANSWER_MS};
     char id[SECRET_BYTES + 1];
     secret_make(id);
-    request->body = request_body(rpc);
-    sign_request(headers, id, env_wall_ms(rpc->task->env), command->key, request->body);
-    return 0;
+    sign_request(headers, id, env_wall_ms(rpc->task->env), command->key, request.body);
+    return request;
 }
 
 static int call_server(struct rpc *rpc, const struct slash_command *command,
                        struct app_reply *answer)
 {
-    struct signed_headers headers;
-    struct outgoing_request request = {.reach = &rpc->worker->front->config->reach,
-                                       .url = task_copy(rpc->task, command->url).data,
-                                       .headers = headers.lines,
-                                       .limit_ms = ANSWER_MS};
-    int err = write_request(rpc, command, &headers, &request);
+    struct outgoing_request request;
+    bool is_slack = is_slack_key(command->key);
+    int err = is_slack ? slack_request(rpc, command, answer->private_id, &request) : 0;
     if (err != 0) return err;
-    err = outgoing_fetch(rpc->task, rpc->worker->jobs.outgoing, &request);
+    if (!is_slack) request = parley_request(rpc, command);
+    err = app_fetch(rpc->task, rpc->worker, &request);
     if (err == ERR_INVAL)
         return command_fail(rpc, FAULT_UNKNOWN, "the command's URL is invalid", "");
     if (err != 0) return err;
@@ -173,36 +156,43 @@ static int call_server(struct rpc *rpc, const struct slash_command *command,
         return command_fail(rpc, FAULT_UNKNOWN, "the command's server returned HTTP ",
                             task_format(rpc->task, "%d", request.status).data);
     struct slice body = buf_bytes(&request.answer), type = slice_str(request.type);
-    answer->bot = command->bot;
-    answer->mentions = is_slack_key(command->key);
-    err = app_reply_read(rpc->task, body, type, answer);
+    err = app_reply_read(answer, body, type);
     if (err == ERR_CORRUPT)
-        slack_plain(body, type, !is_slack_key(command->key), answer->message);
+        slack_plain(body, type, !is_slack, answer->message);
     else if (err != 0 && err != ERR_NOT_FOUND)
         return command_fail(rpc, FAULT_UNKNOWN, "the command's response was lost", "");
+    answer->message->replaces = answer->message->deletes = false; /* Nothing came before it. */
     return 0;
 }
 
 static int op_command(struct rpc *rpc)
 {
-    struct app_reply answer = {.chat = arg_text(rpc->args, "c")};
+    json_t *private_body = NULL;
+    struct app_reply answer = {.rpc = rpc,
+                               .chat = arg_text(rpc->args, "c"),
+                               .mentions = true,
+                               .user = rpc->user,
+                               .private_id = private_id_make(rpc->task),
+                               .private_body = &private_body};
     struct slash_command command;
     int err = check_user(rpc);
     if (err == 0) err = find_command(rpc, answer.chat, &command);
-    if (err == 0) err = call_server(rpc, &command, &answer);
-    if (err != 0 || answer.message->text.len == 0) return err;
-    /* The command has run, so show its text even if its buttons would not work. */
-    struct app_refusal refusal = app_reply_check(rpc->task, &answer, !answer.message->all);
-    struct buf *private_text = answer.message->all ? task_buf(rpc->task) : &answer.message->text;
-    if (refusal.error != NULL) {
-        controls_free(&answer.message->controls);
-        buf_printf(private_text, "%s(%s.)", private_text->len > 0 ? "\n\n" : "", refusal.message);
-    }
-    if (private_text->len > 0) out_key_string(rpc->reply, "text", buf_bytes(private_text));
-    if (!answer.message->all) return 0;
-    if (app_reply_post(rpc, &answer).status == 200) return 0;
-    return command_fail(rpc, FAULT_UNKNOWN,
-                        "the command's response could not be posted to the chat", "");
+    if (err != 0) return err;
+    answer.bot = command.bot;
+    answer.joins_private = is_slack_key(command.key);
+    err = call_server(rpc, &command, &answer);
+    if (err != 0) return err;
+    if (app_reply_deliver(&answer).status != 200)
+        return command_fail(rpc, FAULT_UNKNOWN,
+                            "the command's response could not be posted to the chat", "");
+    if (private_body == NULL) return 0;
+    struct buf *text = task_buf(rpc->task);
+    body_markdown(private_body, json_member_slice(private_body, "text"), text);
+    out_key_string(rpc->reply, "text", buf_bytes(text));
+    if (json_object_get(private_body, "id") == NULL) return 0;
+    out_key_string(rpc->reply, "u", command.bot);
+    out_key_tree(rpc->reply, "b", private_body);
+    return 0;
 }
 
 static int op_commands(struct rpc *rpc)
@@ -250,7 +240,11 @@ const struct op_row COMMAND_OPS[] = {
      .answers =
          FIELDS(MAYBE("text", "string",
                       "the command's response, if it is only for the caller. If the response is "
-                      "for everyone, the command's bot posts it as a message instead")),
+                      "for everyone, the command's bot posts it as a message instead"),
+                MAYBE("u", "user", "with `b`: the command's bot"),
+                MAYBE("b", "object",
+                      "from a Slack app: that response as the body of a [private "
+                      "reply](PROTOCOL.md#buttons-and-menus), which may have buttons")),
      .example = "{\"c\":\"<GROUP>\",\"name\":\"deploy\",\"text\":\"web\"}",
      .answer = "{\"text\":\"web is on its way\"}"},
 

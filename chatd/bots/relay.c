@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <uthash.h>
 
+#include "chatd/bots/app_events.h"
 #include "chatd/bots/incoming.h"
 #include "chatd/bots/signature.h"
 #include "chatd/bots/slack_event.h"
@@ -96,6 +97,7 @@ struct relays {
     struct db_watch watch;
     struct assignment_watch assignment_watch;
     struct relay *by_id;
+    struct apps *apps;
     bool loaded; /* `watch` has delivered all the existing webhooks since it last started. */
     bool stopped;
 };
@@ -388,8 +390,7 @@ static void post_next_to_slack(struct task *task, void *arg)
         relay_idle(relay, RETRY_MS);
         return;
     }
-    relay->mention_follows =
-        err == 0 && !event.mention && slack_event_mentions(&record, relay->to.bot);
+    relay->mention_follows = err == 0 && !event.mention && slack_event_mentions(task, &event);
     if (!relay->mention_follows) relay->unsent = rest;
     if (err == ERR_NOT_FOUND) {
         relay->lease.done = record.seq;
@@ -711,6 +712,7 @@ static void *relays_begin(struct worker *worker)
                                         .handlers = &HOOKS}};
     db_watch_start(&relays->watch);
     assignment_watch(worker->jobs.assignment, &relays->assignment_watch);
+    relays->apps = apps_begin(worker);
     return relays;
 }
 
@@ -719,6 +721,7 @@ static void relays_stop(void *state)
     struct relays *relays = state;
     struct relay *relay, *next;
     relays->stopped = true;
+    apps_stop(relays->apps);
     db_watch_stop(&relays->watch);
     list_remove(&relays->assignment_watch.link);
     HASH_ITER(hh, relays->by_id, relay, next) close_tail(relay);
@@ -729,6 +732,7 @@ static void relays_end(void *state)
     struct relays *relays = state;
     struct relay *relay, *next;
     HASH_ITER(hh, relays->by_id, relay, next) relay_free(relay);
+    apps_end(relays->apps);
     free(relays);
 }
 

@@ -46,10 +46,9 @@ static void put_url(struct db_txn *txn, const struct response_url *url)
     buf_slice(value, url->invocation.name);
     buf_slice(value, url->invocation.bot);
     buf_slice(value, url->invocation.user);
-    if (url->invocation.message != 0) {
-        buf_varint(value, url->invocation.message);
-        buf_varint(value, url->invocation.thread);
-    }
+    buf_varint(value, url->invocation.message);
+    buf_varint(value, url->invocation.thread);
+    buf_slice(value, url->invocation.private_id);
     db_set(txn, url->key, buf_bytes(value));
 }
 
@@ -71,6 +70,7 @@ static int get_url(struct task *task, struct response_url *url)
         url->invocation.message = read_varint(&r);
         url->invocation.thread = read_varint(&r);
     }
+    if (reader_left(&r) > 0) url->invocation.private_id = read_slice(&r, PRIVATE_ID_BYTES);
     return r.failed || url->until_ms <= env_wall_ms(task->env) ? ERR_NOT_FOUND : 0;
 }
 
@@ -110,7 +110,7 @@ static int check_command(struct rpc *rpc, const struct invocation *invocation)
     struct permit permit = {.chat = invocation->chat};
     struct item_view item;
     struct slash_command command;
-    if (invocation->message != 0)
+    if (invocation->name.len == 0)
         return permit_await(rpc->task, &permit, rpc->worker, invocation->bot);
     int err = db_get(rpc->task, slice_str(HOOKS_STREAM),
                      command_key(rpc->task, invocation->chat, invocation->name), &item);
@@ -130,7 +130,7 @@ static int check_user(struct rpc *rpc, const struct invocation *invocation)
     if (err != 0) return err;
     struct item_view silence = find_item(buf_bytes(&permit.user.rows), slice_str(USER_SILENCE));
     enum role needed =
-        slice_is(kind.value, KIND_QUIET) && invocation->message == 0 ? ROLE_ADMIN : ROLE_MEMBER;
+        slice_is(kind.value, KIND_QUIET) && invocation->name.len > 0 ? ROLE_ADMIN : ROLE_MEMBER;
     bool silenced = access_row_ms(&silence) > env_wall_ms(rpc->task->env);
     bool archived = slice_is(kind.value, KIND_ARCHIVED);
     return permit.member.role < needed || silenced || archived ? ERR_PERM : 0;
@@ -153,62 +153,50 @@ static int take_use(struct task *task, struct response_url *url)
     return ERR_TOO_BIG;
 }
 
-/* A private response goes to the user as a `note`. Notes are not stored, so only connected devices
- * receive them. */
-static int deliver(struct rpc *rpc, const struct invocation *to, const struct app_reply *reply)
-{
-    const struct slack_message *message = reply->message;
-    struct reply sent = {.status = 200};
-    if (message->text.len > 0)
-        sent = message->replaces ? app_reply_edit(rpc, reply, to->message)
-               : message->all    ? app_reply_post(rpc, reply)
-                                 : app_reply_private(rpc, reply, to->user);
-    if (message->deletes && sent.status == 200) sent = app_reply_delete(rpc, reply, to->message);
-    return sent.status == 200 ? 0 : sent.status == 429 || sent.status >= 500 ? ERR_BUSY : ERR_PERM;
-}
-
 /* Returns ERR_CORRUPT if the response is refused, and may then set *why. */
-static int read_response(struct rpc *rpc, const struct invocation *to, struct app_reply *reply,
-                         const char **why)
+static int read_response(struct rpc *rpc, struct app_reply *reply, const char **why)
 {
     budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * SLACK_READ_NS);
     struct slice type = http_head_field(rpc->http->head, HTTP_CONTENT_TYPE);
-    int err = app_reply_read(rpc->task, rpc->http->body, type, reply);
+    int err = app_reply_read(reply, rpc->http->body, type);
     if (err == ERR_CORRUPT) {
         struct buf *text = task_buf(rpc->task);
         payload_explain(rpc->http->body, type, text);
         *why = (const char *)text->data;
     }
-    struct slack_message *message = reply->message;
-    if (to->message == 0 && message->deletes && err == ERR_NOT_FOUND)
-        *why = "invalid_payload: Parley supports delete_original only after a click";
-    message->deletes &= to->message != 0;
-    message->replaces &= to->message != 0 && !message->deletes;
-    if (message->deletes && err == ERR_NOT_FOUND) return 0;
-    if (err != 0) return err == ERR_NOT_FOUND ? ERR_CORRUPT : err;
-    struct app_refusal refusal =
-        app_reply_check(rpc->task, reply, !message->all && !message->replaces);
-    if (refusal.error == NULL) return 0;
-    *why = task_format(rpc->task, "%s: %s", refusal.error, refusal.message).data;
-    return ERR_CORRUPT;
+    /* As in Slack, a response to a click replaces the message unless it says otherwise. */
+    reply->message->replaces |= reply->message->is_bare && !reply->joins_private;
+    if (err == ERR_NOT_FOUND) return reply->message->deletes ? 0 : ERR_CORRUPT;
+    return err;
 }
 
 static int respond(struct rpc *rpc, const char **why)
 {
     struct slice secret = slice_str(request_path(rpc->request) + strlen(RESPONSE_PATH));
     struct response_url url = {.key = key_of(rpc->task, secret)};
+    const struct invocation *to = &url.invocation;
     int err = get_url(rpc->task, &url);
     if (err != 0) return err;
     if (url.uses_count == USES_MAX) return ERR_TOO_BIG;
-    struct app_reply reply = {.bot = url.invocation.bot,
-                              .chat = url.invocation.chat,
-                              .thread = url.invocation.thread,
-                              .mentions = true};
-    err = read_response(rpc, &url.invocation, &reply, why);
-    if (err == 0) err = check_command(rpc, &url.invocation);
-    if (err == 0) err = check_user(rpc, &url.invocation);
+    struct app_reply reply = {.rpc = rpc,
+                              .bot = to->bot,
+                              .chat = to->chat,
+                              .thread = to->thread,
+                              .mentions = true,
+                              .user = to->user,
+                              .original = to->message,
+                              .private_id = to->private_id,
+                              .joins_private = to->name.len > 0};
+    err = read_response(rpc, &reply, why);
+    if (err == 0) err = check_command(rpc, to);
+    if (err == 0) err = check_user(rpc, to);
     if (err == 0) err = take_use(rpc->task, &url);
-    return err != 0 ? err : deliver(rpc, &url.invocation, &reply);
+    if (err != 0) return err;
+    struct app_refusal refusal = app_reply_check(&reply);
+    int status = app_reply_deliver(&reply).status;
+    if (status == 200 && refusal.error != NULL)
+        *why = task_format(rpc->task, "ok\nwarning: %s: %s", refusal.error, refusal.message).data;
+    return status == 200 ? 0 : status == 429 || status >= 500 ? ERR_BUSY : ERR_PERM;
 }
 
 static int route_response(struct rpc *rpc)

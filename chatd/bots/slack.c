@@ -4,6 +4,8 @@
 #include <stdio.h>
 
 #include "chatd/bots/payload.h"
+#include "chatd/bots/slack_form.h"
+#include "chatd/bots/slack_json.h"
 #include "chatd/db/user_groups.h"
 #include "chatd/proto/charset.h"
 #include "chatd/proto/ids.h"
@@ -17,48 +19,38 @@ enum { USERS_MAX = 62 };
 struct resolver {
     slack_name_fn name_of; /* May be NULL. */
     void *arg;
-    json_t *names; /* Display names by user id; JSON null if unknown. */
-    json_t *mentions;
-    json_t *groups; /* The mentions that may refer to user groups, formatted for `ment`. */
+    json_t *names; /* Display names by id; JSON null if unknown. */
+    json_t *mentions, *typed_mentions;
 };
 
-static void add_mention(struct resolver *resolver, const char *id)
+static void add_mention(struct resolver *resolver, const struct slack_mention *mention,
+                        const char *entry)
 {
-    if (resolver->mentions == NULL) resolver->mentions = json_array();
-    if (!json_contains(resolver->mentions, id))
-        json_array_append_new(resolver->mentions, json_string(id));
+    json_t *list = mention->typed ? resolver->typed_mentions : resolver->mentions;
+    /* User groups may take only the entries that users and broadcasts cannot need. */
+    bool has_room = !starts_with(entry, MENTION_GROUP) || json_array_size(list) < USERS_MAX;
+    if (mention->notifies && has_room && !json_contains(list, entry))
+        json_array_append_new(list, json_string(entry));
 }
 
-/* Add a possible user group mention. Any plain @name might be a group's handle. Adding it is
- * harmless, because `send` ignores unknown handles. Explicit group mentions go to the front of the
- * list, so that plain names are dropped first at the limit. */
+/* Any plain @name might be a group's handle. Adding it is harmless, because `send` ignores unknown
+ * handles. */
 static void add_group(struct resolver *resolver, const struct slack_mention *mention)
 {
     char entry[sizeof(MENTION_GROUP) + USER_GROUP_HANDLE_BYTES_MAX];
-    bool typed = mention->kind == SLACK_USERNAME;
     size_t len = strlen(mention->id);
     if (!user_group_mentionable(slice_str(mention->id)) ||
         strchr("._-", mention->id[len - 1]) != NULL)
         return;
     snprintf(entry, sizeof(entry), MENTION_GROUP "%s", mention->id);
-    if (json_contains(resolver->groups, entry)) return;
-    json_array_insert_new(resolver->groups, typed ? json_array_size(resolver->groups) : 0,
-                          json_string(entry));
-    json_array_remove(resolver->groups, MENTIONED_GROUPS_MAX);
+    add_mention(resolver, mention, entry);
 }
 
-static bool resolve(void *arg, const struct slack_mention *mention, struct buf *name)
+/* Returns an empty string if the name is unknown, and NULL if there are too many ids. */
+static const char *look_up(struct resolver *resolver, const char *id)
 {
-    struct resolver *resolver = arg;
-    const char *id = mention->id;
-    if (mention->kind == SLACK_BROADCAST && mention->notifies)
-        add_mention(resolver, strcmp(id, "here") == 0 ? "@online" : MENTION_ALL);
-    if ((mention->kind == SLACK_GROUP || mention->kind == SLACK_USERNAME) && mention->notifies)
-        add_group(resolver, mention);
-    if (mention->kind != SLACK_USER || !id_valid(slice_str(id))) return false;
-
     if (json_object_get(resolver->names, id) == NULL) {
-        if (json_object_size(resolver->names) == USERS_MAX) return false;
+        if (json_object_size(resolver->names) == USERS_MAX) return NULL;
         struct buf found = {0};
         bool known =
             resolver->name_of != NULL && resolver->name_of(resolver->arg, slice_str(id), &found);
@@ -68,10 +60,55 @@ static bool resolve(void *arg, const struct slack_mention *mention, struct buf *
                                 : json_null());
         buf_free(&found);
     }
-    if (mention->notifies) add_mention(resolver, id);
-    const char *known = json_member_text(resolver->names, id);
-    if (known[0] != '\0') buf_printf(name, "@%s", known);
+    return json_member_text(resolver->names, id);
+}
+
+static bool resolve(void *arg, const struct slack_mention *mention, struct buf *name)
+{
+    struct resolver *resolver = arg;
+    const char *id = mention->id;
+    if (mention->kind == SLACK_BROADCAST)
+        add_mention(resolver, mention, strcmp(id, "here") == 0 ? "@online" : MENTION_ALL);
+    if (mention->kind == SLACK_GROUP || mention->kind == SLACK_USERNAME)
+        add_group(resolver, mention);
+    bool is_user = mention->kind == SLACK_USER && id_valid(slice_str(id));
+    bool is_channel =
+        mention->kind == SLACK_CHANNEL && chat_parse(slice_str(id), NULL, NULL) == CHAT_GROUP;
+    const char *known = is_user || is_channel ? look_up(resolver, id) : NULL;
+    if (known == NULL) return false;
+    if (is_user) add_mention(resolver, mention, id);
+    if (known[0] != '\0') buf_printf(name, "%c%s", is_user ? '@' : '#', known);
     return known[0] != '\0';
+}
+
+/* Append the entries of `from` that are user groups, or else those that are not. */
+static void merge_mentions(json_t *list, const json_t *from, bool groups, size_t count_max)
+{
+    for (size_t i = 0; i < json_array_size(from) && json_array_size(list) < count_max; i++) {
+        json_t *entry = json_array_get(from, i);
+        if (slice_starts(json_slice(entry), MENTION_GROUP) == groups &&
+            !json_contains(list, json_string_value(entry)))
+            json_array_append(list, entry);
+    }
+}
+
+void slack_write_mentions(const struct slack_message *message, bool with_typed, struct buf *out)
+{
+    const json_t *typed = with_typed ? message->typed_mentions : NULL;
+    json_t *list = json_array();
+    merge_mentions(list, message->mentions, false, RECORD_TAGS_MAX);
+    merge_mentions(list, typed, false, RECORD_TAGS_MAX);
+    size_t count_max = json_array_size(list) + MENTIONED_GROUPS_MAX;
+    if (count_max > RECORD_TAGS_MAX) count_max = RECORD_TAGS_MAX;
+    merge_mentions(list, message->mentions, true, count_max);
+    merge_mentions(list, typed, true, count_max);
+    if (json_array_size(list) > 0) out_key_tree(out, "ment", list);
+    json_decref(list);
+}
+
+static bool is_set(const json_t *flag)
+{
+    return json_is_true(flag) || json_is_text(flag, "true") || json_number_value(flag) != 0;
 }
 
 static struct slack_message convert(const json_t *tree, bool incomplete, struct resolver *resolver)
@@ -84,36 +121,36 @@ static struct slack_message convert(const json_t *tree, bool incomplete, struct 
                                     .bare_mentions = !typed_names_off,
                                     .incomplete = incomplete,
                                     .bytes_max = SLACK_TEXT_BYTES_MAX};
-    struct slack_message message = {
-        .all = json_is_text(json_object_get(tree, "response_type"), "in_channel")};
+    const json_t *type = json_object_get(tree, "response_type");
+    const json_t *replace = json_object_get(tree, "replace_original");
+    struct slack_message message = {.mentions = resolver->mentions = json_array(),
+                                    .typed_mentions = resolver->typed_mentions = json_array(),
+                                    .links_names = is_set(link_names),
+                                    .all = json_is_text(type, "in_channel"),
+                                    .replaces = is_set(replace),
+                                    .deletes = is_set(json_object_get(tree, "delete_original")),
+                                    .is_bare = type == NULL && replace == NULL};
     resolver->names = json_object();
-    resolver->groups = json_array();
     slack_convert(&options, tree, &message.text);
     slack_name(json_member_slice(tree, "username"), SLACK_NAME_BYTES_MAX, &message.name);
-    for (size_t i = 0; i < json_array_size(resolver->groups); i++)
-        if (json_array_size(resolver->mentions) < RECORD_TAGS_MAX)
-            add_mention(resolver, json_string_value(json_array_get(resolver->groups, i)));
-    json_decref(resolver->groups);
-    message.mentions = resolver->mentions;
     json_decref(resolver->names);
     return message;
 }
 
-/* Slack also accepts these arrays as JSON strings, because a form cannot hold an array. */
-static void parse_quoted_lists(json_t *tree, bool *incomplete)
+void slack_unquote(json_t *tree, bool *incomplete)
 {
-    static const char *const FIELDS[] = {"blocks", "attachments"};
+    static const char *const FIELDS[] = {"blocks", "attachments", "metadata", "files"};
     for (size_t i = 0; i < ARRAY_COUNT(FIELDS); i++) {
         struct slice text = json_member_slice(tree, FIELDS[i]);
         if (text.len == 0) continue;
         struct buf wrapped = {0};
         bool cut = false;
-        buf_append(&wrapped, slice_str("{\"list\":"));
+        buf_append(&wrapped, slice_str("{\"value\":"));
         buf_append(&wrapped, text);
         buf_u8(&wrapped, '}');
         json_t *parsed = payload_parse(buf_bytes(&wrapped), slice_str(""), &cut);
-        json_t *list = json_object_get(parsed, "list");
-        if (json_is_array(list)) json_object_set(tree, FIELDS[i], list);
+        json_t *value = json_object_get(parsed, "value");
+        if (json_is_array(value) || json_is_object(value)) json_object_set(tree, FIELDS[i], value);
         *incomplete |= cut;
         json_decref(parsed);
         buf_free(&wrapped);
@@ -130,36 +167,38 @@ static void expand_markdown_text(json_t *tree)
                             json_pack("[{s:s,s:O}]", "type", "markdown", "text", text));
 }
 
-static bool is_set(const json_t *flag)
-{
-    return json_is_true(flag) || json_is_text(flag, "true");
-}
-
-int slack_read_with(struct slice body, struct slice type, const struct slack_reader *reader,
+int slack_read_tree(json_t *tree, bool incomplete, const struct slack_reader *reader,
                     struct slack_message *out)
 {
     struct slack_controls controls = {0};
-    bool incomplete = false;
-    json_t *tree = payload_parse(body, type, &incomplete);
-    if (tree == NULL) return ERR_CORRUPT;
-    parse_quoted_lists(tree, &incomplete);
+    slack_unquote(tree, &incomplete);
     expand_markdown_text(tree);
-    if (reader->clickable) controls_extract(tree, &controls);
+    json_t *form = slack_form_of(tree);
+    if (reader->clickable) controls_extract(form, tree, &controls);
     struct slack_message message = convert(
         tree, incomplete, &(struct resolver){.name_of = reader->name_of, .arg = reader->arg});
     controls_place(&controls, &message.text);
     message.controls = controls;
-    const json_t *replace = json_object_get(tree, "replace_original");
-    message.replaces =
-        replace != NULL ? is_set(replace) : json_object_get(tree, "response_type") == NULL;
-    out->deletes = message.deletes = is_set(json_object_get(tree, "delete_original"));
-    json_decref(tree);
+    /* A webhook's request may wait for long, so it must not keep a large tree. */
+    message.form = reader->keeps_form ? json_incref(form) : NULL;
+    json_decref(form);
+    out->deletes = message.deletes;
     if (message.text.len == 0) {
         slack_free(&message);
         return ERR_NOT_FOUND;
     }
     *out = message;
     return 0;
+}
+
+int slack_read_with(struct slice body, struct slice type, const struct slack_reader *reader,
+                    struct slack_message *out)
+{
+    bool incomplete = false;
+    json_t *tree = payload_parse(body, type, &incomplete);
+    int err = tree == NULL ? ERR_CORRUPT : slack_read_tree(tree, incomplete, reader, out);
+    json_decref(tree);
+    return err;
 }
 
 int slack_read(struct slice body, struct slice type, struct slack_message *out)
@@ -189,5 +228,7 @@ void slack_free(void *data)
     buf_free(&message->name);
     controls_free(&message->controls);
     json_decref(message->mentions);
-    message->mentions = NULL;
+    json_decref(message->typed_mentions);
+    json_decref(message->form);
+    message->mentions = message->typed_mentions = message->form = NULL;
 }

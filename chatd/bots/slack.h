@@ -19,12 +19,15 @@ enum {
 
 struct slack_message {
     struct buf text;
-    struct buf name;  /* The sender's name from the `username` field. May be empty. */
-    json_t *mentions; /* The `ment` array for `send`, used if mentions are allowed. May be NULL. */
-    bool all;         /* `response_type` is "in_channel": show the response to everyone. */
-    /* A response to a click replaces the clicked message, or deletes it. As in Slack, it replaces
-     * the message unless it says otherwise. */
-    bool replaces, deletes;
+    struct buf name; /* The sender's name from the `username` field. May be empty. */
+    /* Entries for the `ment` of `send`, or NULL. The first come from markup such as <!channel>, and
+     * the second from plain text such as @channel, which a stranger may have written. */
+    json_t *mentions, *typed_mentions;
+    bool links_names;       /* `link_names` is set. */
+    bool all;               /* `response_type` is "in_channel": show the response to everyone. */
+    bool replaces, deletes; /* `replace_original` and `delete_original` are set. */
+    bool is_bare;           /* It has neither `replace_original` nor `response_type`. */
+    json_t *form;           /* The text, blocks, attachments and metadata (slack_form.h). */
     struct slack_controls controls;
 };
 
@@ -33,18 +36,29 @@ struct slack_message {
  * free. */
 MUST_CHECK int slack_read(struct slice body, struct slice type, struct slack_message *out);
 
-/* Append a user's display name and return true, or return false if there is none. */
-typedef bool (*slack_name_fn)(void *arg, struct slice user, struct buf *name);
+/* Append the name of a user or a channel and return true, or return false if there is none. */
+typedef bool (*slack_name_fn)(void *arg, struct slice id, struct buf *name);
 struct slack_reader {
-    /* Optional: replaces <@id> with the user's name. It is called once for each valid id, up to 62
+    /* Optional: replaces <@id> and <#id> with a name. It is called once for each valid id, up to 62
      * ids, and may suspend the task. */
     slack_name_fn name_of;
     void *arg;
-    bool clickable; /* Buttons and menus become the message's `controls`, not only labels. */
+    bool clickable;  /* Buttons and menus become the message's `controls`, not only labels. */
+    bool keeps_form; /* Set the message's `form`. */
 };
 /* Like slack_read. After ERR_NOT_FOUND, out->deletes is still set. */
 MUST_CHECK int slack_read_with(struct slice body, struct slice type,
                                const struct slack_reader *reader, struct slack_message *out);
+
+/* Like slack_read_with, for the result of payload_parse. This changes `tree`. */
+MUST_CHECK int slack_read_tree(json_t *tree, bool incomplete, const struct slack_reader *reader,
+                               struct slack_message *out);
+/* Parse the members of `tree` that are JSON in a string, because a form has only strings. */
+void slack_unquote(json_t *tree, bool *incomplete);
+
+/* Write the `ment` field of `send`, unless it would be empty. Markup always notifies, and plain
+ * text only if `with_typed` is set. */
+void slack_write_mentions(const struct slack_message *message, bool with_typed, struct buf *out);
 
 /* Convert a body that is plain text. It is parsed as Parley's Markdown if `markdown` is set, and as
  * Slack's mrkdwn otherwise. The resulting message may be empty. */

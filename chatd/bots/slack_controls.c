@@ -2,10 +2,8 @@
 #include "chatd/bots/slack_controls.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "chatd/proto/json.h"
-#include "chatd/proto/out.h"
 #include "chatd/proto/secret.h"
 #include "chatd/slack/convert.h"
 
@@ -86,9 +84,10 @@ static bool take_control(struct extraction *x, json_t *block, json_t *element)
     const char *action_id = ensure_id(controls, element, "action_id", count);
     json_t *action = choice_of(controls, element, is_menu ? "placeholder" : "text");
     json_object_set_new(action, "id", json_sprintf("%s/%s", block_id, action_id));
-    json_object_set_new(action, "slack",
-                        json_pack("{s:s, s:s, s:s}", "type", json_member_text(element, "type"),
-                                  "block_id", block_id, "action_id", action_id));
+    if (is_type(element, "static_select"))
+        json_object_set_new(
+            action, "selected",
+            json_string(json_member_text(json_object_get(element, "initial_option"), "value")));
     json_object_set_new(action, "line", json_integer(x->lines_count)); /* Until controls_place. */
     json_object_set(action, "style", json_object_get(element, "style"));
     const json_t *group, *confirm = json_object_get(element, "confirm");
@@ -158,7 +157,7 @@ static void split_blocks(struct extraction *x, json_t *original, json_t *copy)
     json_object_set_new(copy, "blocks", blocks);
 }
 
-void controls_extract(json_t *message, struct slack_controls *controls)
+void controls_extract(json_t *form, json_t *message, struct slack_controls *controls)
 {
     struct extraction x = {.controls = controls};
     char secret[SECRET_BYTES + 1], hash[SECRET_HASH_BYTES + 1];
@@ -168,11 +167,8 @@ void controls_extract(json_t *message, struct slack_controls *controls)
     secret_hash(slice_str(secret), hash);
     snprintf(controls->marker, sizeof(controls->marker), "x%.15s", hash);
     controls->actions = json_array();
-    controls->original = json_pack("{s:s, s:O*, s:O*}", "text", json_member_text(message, "text"),
-                                   "blocks", json_object_get(message, "blocks"), "attachments",
-                                   json_object_get(message, "attachments"));
-    split_blocks(&x, controls->original, message);
-    json_array_foreach(json_object_get(controls->original, "attachments"), i, attachment)
+    split_blocks(&x, form, message);
+    json_array_foreach(json_object_get(form, "attachments"), i, attachment)
     {
         json_t *copy = json_copy(attachment);
         const json_t *legacy = json_object_get(attachment, "actions");
@@ -210,23 +206,43 @@ void controls_place(struct slack_controls *controls, struct buf *text)
     controls->too_large |= placed < count;
 }
 
-static void write_tree(const char *key, const json_t *tree, struct buf *out)
+static json_t *copy_if_named(const json_t *block, json_t *element, struct slice id)
 {
-    char *text = json_dumps(tree, JSON_COMPACT);
-    if (text != NULL) out_key_raw(out, key, slice_str(text));
-    free(text);
+    struct slice rest;
+    if (!slice_after(id, json_member_text(block, "block_id"), &rest) ||
+        !slice_after(rest, "/", &rest) || rest.len == 0 ||
+        !slice_equal(rest, json_member_slice(element, "action_id")))
+        return NULL;
+    json_t *copy = json_copy(element);
+    json_object_set(copy, "block_id", json_object_get(block, "block_id"));
+    return copy;
 }
 
-void controls_write(const struct slack_controls *controls, struct buf *out)
+static json_t *find_in_blocks(const json_t *parent, struct slice id)
 {
-    if (controls->actions == NULL) return;
-    write_tree("actions", controls->actions, out);
-    write_tree("slack", controls->original, out);
+    const json_t *blocks = json_object_get(parent, "blocks");
+    json_t *found = NULL;
+    for (size_t i = 0; found == NULL && i < json_array_size(blocks); i++) {
+        const json_t *block = json_array_get(blocks, i);
+        const json_t *elements = json_object_get(block, "elements");
+        found = copy_if_named(block, json_object_get(block, "accessory"), id);
+        for (size_t k = 0; found == NULL && k < json_array_size(elements); k++)
+            found = copy_if_named(block, json_array_get(elements, k), id);
+    }
+    return found;
+}
+
+json_t *controls_find(const json_t *form, struct slice id)
+{
+    const json_t *attachments = json_object_get(form, "attachments");
+    json_t *found = find_in_blocks(form, id);
+    for (size_t i = 0; found == NULL && i < json_array_size(attachments); i++)
+        found = find_in_blocks(json_array_get(attachments, i), id);
+    return found;
 }
 
 void controls_free(struct slack_controls *controls)
 {
     json_decref(controls->actions);
-    json_decref(controls->original);
-    controls->actions = controls->original = NULL;
+    controls->actions = NULL;
 }

@@ -15,19 +15,20 @@
 #include "log/base/codec.h"
 
 struct slack_controls {
-    json_t *actions;  /* NULL if there are none. */
-    json_t *original; /* The text, blocks and attachments, which Slack returns with each click. */
+    json_t *actions;      /* NULL if there are none. */
     char unsupported[64]; /* The first kind of control that Parley lacks, or empty. */
     char marker[17];
     bool too_large; /* There are too many controls, or some were cut off with the text. */
 };
 
-/* Replace the controls in `message` with lines of labels. `controls` must be zeroed. */
-void controls_extract(json_t *message, struct slack_controls *controls);
+/* Give `message` the blocks and attachments of `form`, with lines of labels in place of the
+ * controls. The controls in `form` get ids if they lack them. `controls` must be zeroed. */
+void controls_extract(json_t *form, json_t *message, struct slack_controls *controls);
 /* Remove the markers from the converted text, and set each action's `line`. */
 void controls_place(struct slack_controls *controls, struct buf *text);
-/* Write the fields `actions` and `slack` into an open body, unless there are no actions. */
-void controls_write(const struct slack_controls *controls, struct buf *out);
+/* Return a copy of the element of `form` that became the action with this id, with its block's
+ * `block_id` added, or NULL. */
+json_t *controls_find(const json_t *form, struct slice id);
 void controls_free(struct slack_controls *controls);
 
 #endif /* CHATD_BOTS_SLACK_CONTROLS_H_ */

@@ -4,6 +4,7 @@ target_sources(parley_chat PRIVATE
   cluster_upload.c
   digest.c
   file.c
+  form_part.c
   gc.c
   http.c
   http_download.c

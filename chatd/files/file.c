@@ -196,25 +196,30 @@ struct db_txn *file_due_txn(struct task *task, struct slice id, int64_t time_ms,
     return txn;
 }
 
-struct db_txn *file_create_txn(struct task *task, const struct file *file)
+static struct slice about_encode(struct task *task, const struct file *file, struct slice chat,
+                                 struct slice data)
 {
-    char data[SECRET_HASH_BYTES + 1];
-    random_hex(data);
     struct buf *about = task_buf(task);
-    buf_slice(about, file->chat);
+    buf_slice(about, chat);
     buf_slice(about, file->user);
     buf_slice(about, file->name);
     buf_slice(about, file->mime);
     buf_varint(about, file->size);
-    buf_slice(about, slice_str(data));
+    buf_slice(about, data);
     buf_u64(about, (uint64_t)file->until_ms);
     buf_u8(about, file->hashed);
     if (file->hashed) buf_put(about, file->sha, SHA_BYTES);
+    return buf_bytes(about);
+}
 
+struct db_txn *file_create_txn(struct task *task, const struct file *file)
+{
+    char data[SECRET_HASH_BYTES + 1];
+    random_hex(data);
     struct db_txn *txn = db_txn(task, db_name(task, FILE_STREAM, file->id));
     db_if_absent(txn, slice_str(FILE_ABOUT));
     db_if_absent(txn, slice_str(FILE_GONE));
-    db_set(txn, slice_str(FILE_ABOUT), buf_bytes(about));
+    db_set(txn, slice_str(FILE_ABOUT), about_encode(task, file, file->chat, slice_str(data)));
     db_set(txn, db_name(task, FILE_OWNER, file->user), slice_str(VALUE_SET));
     return txn;
 }
@@ -234,6 +239,14 @@ struct db_txn *file_attach_txn(struct task *task, const struct file *file, struc
     buf_u64(now, (uint64_t)env_wall_ms(task->env));
     db_set(txn, slice_str(FILE_USE), buf_bytes(now));
     db_set(txn, db_name(task, FILE_CHAT, chat), slice_str(VALUE_SET));
+    return txn;
+}
+
+struct db_txn *file_move_txn(struct task *task, const struct file *file, struct slice chat)
+{
+    struct db_txn *txn = file_txn(task, file);
+    db_if_absent(txn, slice_str(FILE_USE));
+    db_set(txn, slice_str(FILE_ABOUT), about_encode(task, file, chat, file->data));
     return txn;
 }
 

@@ -133,6 +133,9 @@ struct db_txn *file_txn(struct task *task, const struct file *file);
 /* Like file_txn, but also protects the file from garbage collection. Use it before attaching the
  * file to a message in `chat`. */
 struct db_txn *file_attach_txn(struct task *task, const struct file *file, struct slice chat);
+/* Like file_txn, but give the file to another chat. It is rejected if the file was ever attached.
+ */
+struct db_txn *file_move_txn(struct task *task, const struct file *file, struct slice chat);
 /* Make `txn` mark the upload as complete, or fail if it is already complete. `sha` is borrowed. */
 void file_set_done(struct db_txn *txn, const uint8_t sha[SHA_BYTES]);
 

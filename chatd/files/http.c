@@ -9,6 +9,7 @@
 #include "chatd/files/op_file.h"
 #include "chatd/files/transfer.h"
 #include "chatd/net/browser_cache.h"
+#include "chatd/net/transport_socket.h"
 #include "chatd/proto/args.h"
 #include "chatd/proto/base64.h"
 #include "chatd/proto/out.h"
@@ -260,4 +261,24 @@ void files_request(struct worker *worker, struct request *request, const struct 
     }
     buf_free(&chat);
     buf_free(&fields);
+}
+
+bool files_serve_slack_upload(struct worker *worker, struct request *request,
+                              const struct asked *asked)
+{
+    struct slice id, random;
+    if (asked->head->method != HTTP_PATCH || !slice_after(asked->query, SLACK_QUERY, &random) ||
+        !slice_after(slice_str(request_path(request) + strlen(PATH)), "/", &id) ||
+        !file_id_valid(id) || !id_valid(random) || random.len + strlen(BOT_ID) > ID_BYTES_MAX)
+        return false;
+    char name[ID_BYTES_MAX + 1];
+    struct slice bot = KEY_IN(name, BOT_ID, random);
+    struct transfer *transfer = transfer_create(worker, request, asked);
+    struct file_get_args wanted = {bot, id, chat_direct(bot, bot, transfer->lease.chat), true};
+    transfer->is_whole = true;
+    transfer->is_form =
+        slice_starts_nocase(http_head_field(asked->head, HTTP_CONTENT_TYPE), "multipart/form-data");
+    memcpy(transfer->lease.id, id.data, FILE_ID_BYTES);
+    file_get_start(worker, &transfer->internal, &wanted);
+    return true;
 }

@@ -41,7 +41,12 @@ static void reply_offset(struct transfer *transfer, int status, uint64_t at)
         request_field(request, "upload-length", number_text(file->size, 10, text));
         request_cache(request, "no-store");
     }
-    request_reply(request, status, NULL, slice_str(""));
+    if (!transfer->is_whole)
+        request_reply(request, status, NULL, slice_str(""));
+    else if (at == file->size)
+        request_reply(request, 200, "text/plain", slice_str("OK"));
+    else
+        request_reply(request, 400, "text/plain", slice_str("the file is shorter than its length"));
     transfer_end(transfer);
 }
 
@@ -58,8 +63,9 @@ static void refuse_size(struct transfer *transfer)
 {
     struct fault fault;
     uint64_t size = transfer->file.size;
-    (void)fault_set(&fault, FAULT_BIG, "the upload exceeds the file's declared size of %llu byte%s",
-                    (unsigned long long)size, size == 1 ? "" : "s");
+    (void)fault_set(&fault, FAULT_BIG, "the upload %s the file's declared size of %llu byte%s",
+                    transfer->is_form ? "does not have" : "exceeds", (unsigned long long)size,
+                    size == 1 ? "" : "s");
     transfer_refuse(transfer, &fault);
 }
 
@@ -175,7 +181,8 @@ static void came(void *arg, struct slice bytes, bool last)
     struct transfer *transfer = arg;
     struct budgets *budgets = &transfer->worker->budgets;
     struct budget *before = budgets_switch(budgets, transfer->budget);
-    bool fits = bytes.len <= transfer->bytes;
+    bool fits = transfer->is_form ? form_part_take(&transfer->form, &bytes, last)
+                                  : bytes.len <= transfer->bytes;
     transfer->receiving = !last;
     if (fits) store(transfer, bytes);
     if (!fits) {
@@ -212,12 +219,12 @@ static void opened(void *arg, int err, uint64_t at)
         reply_offset(transfer, transfer->method == HTTP_POST ? 201 : 200, at);
     } else if (transfer->offset != at) {
         refuse_offset(transfer, at);
-    } else if (transfer->bytes > file->size - at) {
+    } else if (transfer->bytes > file->size - at && !transfer->is_form) {
         refuse_size(transfer);
     } else if (!transfer->receiving) {
         flush(transfer);
     } else {
-        transfer->bytes = file->size - at;
+        transfer->form.left = transfer->bytes = file->size - at;
         request_pieces(transfer->request, &REQUEST_CALLS, transfer);
         request_receive(transfer->request, true);
     }

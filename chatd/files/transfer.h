@@ -10,6 +10,7 @@
 
 #include "chatd/files/cluster_download.h"
 #include "chatd/files/cluster_upload.h"
+#include "chatd/files/form_part.h"
 #include "chatd/files/lease.h"
 #include "chatd/net/http_head.h"
 #include "chatd/worker.h"
@@ -47,6 +48,9 @@ struct transfer {
      * body from completing the upload. */
     bool holding;
     uint8_t last_byte;
+    /* A Slack app sends a whole file in one request, either by itself or in a form. */
+    bool is_whole, is_form;
+    struct form_part form;
     bool gone; /* The client has disconnected. */
 
     struct download *download;

@@ -72,6 +72,10 @@ static void judge_silence(struct conn *conn, uint64_t now_ms)
     if (silent_ms >= t->limits.silent_ms) {
         t->stats.silent++;
         conn_close(conn, CLOSE_SILENT, "idle timeout");
+    } else if (conn->framing.slack) {
+        /* Slack's library reconnects after 30 s without a ping, however busy the socket is. */
+        if (now_ms - conn->times.ping_ms < t->limits.needed_ms) return;
+        if (conn_send(conn, t->bare_ping) == 0) conn->times.ping_ms = now_ms;
     } else if (ask || now_ms - conn->times.said_ms >= t->limits.ping_ms) {
         conn->times.pinged = conn_send(conn, t->ping) == 0; /* Full: next time. */
     }
@@ -215,9 +219,15 @@ static void transport_free(struct transport *t)
     buf_free(&t->csp);
     compressor_free(&t->compressor);
     message_unref(t->ping);
+    message_unref(t->bare_ping);
     message_unref(t->alive);
     free(t->ws.log);
     free(t);
+}
+
+void transport_sockets(struct transport *t, const struct socket_handlers *handlers)
+{
+    t->socket_handlers = handlers;
 }
 
 int transport_create(uv_loop_t *loop, const struct transport_config *config,
@@ -234,6 +244,7 @@ int transport_create(uv_loop_t *loop, const struct transport_config *config,
     t->door.own_group.transports = 1;
     t->door.group = config->group != NULL ? config->group : &t->door.own_group;
     t->ping = message_raw((struct slice){ping, sizeof(ping)});
+    t->bare_ping = message_raw((struct slice){ping, 2 + (size_t)ping[1]});
     t->alive = message_text(slice_str("{}"));
     transport_origins(t, config->origins, config->origins_count);
     t->proxies.plain_for_all = config->plain_for_all;

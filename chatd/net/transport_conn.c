@@ -81,7 +81,8 @@ int conn_flush(struct conn *conn)
         conn->blocked = true;
     } else if (conn->blocked && conn->queue.bytes <= CONN_QUEUE_BYTES_LOW) {
         conn->blocked = false;
-        if (conn->phase == CONN_OPEN) conn->t->handlers.unblocked(conn->user);
+        if (conn->phase == CONN_OPEN && !conn->framing.slack)
+            conn->t->handlers.unblocked(conn->user);
     }
     return 0;
 }
@@ -157,7 +158,10 @@ void conn_opened(struct conn *conn)
     conn->times.heard_ms = conn->times.said_ms = transport_now_ms(t);
     conn->opened = true;
     t->conns.open++;
-    conn->user = t->handlers.opened(t->arg, conn);
+    conn->user = conn->framing.slack
+                     ? t->socket_handlers->opened(t->arg, conn, buf_bytes(&conn->ticket))
+                     : t->handlers.opened(t->arg, conn);
+    buf_free(&conn->ticket);
 }
 
 /* The handlers are told when nothing is left of it but its struct. */
@@ -188,11 +192,12 @@ void conn_destroy(struct conn *conn)
     t->conns.sockets--;
     if (conn->opened) {
         t->conns.open--;
-        t->handlers.closed(conn->user);
+        (conn->framing.slack ? t->socket_handlers->closed : t->handlers.closed)(conn->user);
     }
     buf_free(&conn->cookie);
     buf_free(&conn->host);
     buf_free(&conn->origin);
+    buf_free(&conn->ticket);
     free(conn);
 }
 
@@ -385,7 +390,8 @@ static void deliver(struct conn *conn, struct slice text)
         if (err != 0) return;
         t->inflated_bytes += text.len;
     }
-    if (text.len > 0) t->handlers.frame(conn->user, text);
+    if (text.len > 0)
+        (conn->framing.slack ? t->socket_handlers->frame : t->handlers.frame)(conn->user, text);
 }
 
 void conn_received(struct conn *conn, struct slice piece, bool last, uint64_t remaining)

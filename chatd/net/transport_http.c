@@ -85,6 +85,11 @@ static bool is_ws_key(struct slice key)
            memcmp(text + digits, "==", 2) == 0;
 }
 
+static bool is_socket_mode(const struct transport *t, const struct http_head *head)
+{
+    return t->socket_handlers != NULL && slice_starts(head->query, SLACK_QUERY);
+}
+
 /* The status to refuse a handshake with (RFC 6455, section 4.2); 0: it is right. */
 static int judge_websocket(const struct transport *t, const struct http_head *head,
                            const char **why)
@@ -97,6 +102,7 @@ static int judge_websocket(const struct transport *t, const struct http_head *he
     if (!slice_equal(http_head_field(head, HTTP_WS_VERSION), slice_str("13"))) return 426;
     *why = "Sec-WebSocket-Key must be 16 bytes in base64";
     if (!is_ws_key(http_head_field(head, HTTP_WS_KEY))) return 400;
+    if (is_socket_mode(t, head)) return 0; /* It uses no cookie, so its origin does not matter. */
     *why = "the subprotocol must be parley.v1";
     if (!http_head_lists(head, HTTP_WS_PROTOCOL, PROTOCOL_TEXT) &&
         !http_head_lists(head, HTTP_WS_PROTOCOL, PROTOCOL_BINARY))
@@ -109,7 +115,10 @@ static void become_websocket(struct conn *conn, const struct http_head *head)
 {
     char key[WS_KEY_BYTES];
     memcpy(key, http_head_field(head, HTTP_WS_KEY).data, sizeof(key));
-    conn->framing.binary = http_head_lists(head, HTTP_WS_PROTOCOL, PROTOCOL_BINARY);
+    conn->framing.slack = is_socket_mode(conn->t, head);
+    if (conn->framing.slack) buf_keep(&conn->ticket, slice_from(head->query, strlen(SLACK_QUERY)));
+    conn->framing.binary =
+        !conn->framing.slack && http_head_lists(head, HTTP_WS_PROTOCOL, PROTOCOL_BINARY);
     /* A browser would compress every append, which is slower than sending it. */
     conn->framing.deflate =
         conn->t->compresses && !conn->framing.binary && http_head_offers_deflate(head);
@@ -188,6 +197,8 @@ static int judge_form(const struct http_head *head, const char **why)
 static void override_method(struct http_head *head)
 {
     struct slice name = http_head_field(head, HTTP_METHOD_OVERRIDE);
+    if (slice_starts(head->query, SLACK_QUERY))
+        name = slice_str("PATCH"); /* A Slack app's upload. */
     if (name.data == NULL || head->method != HTTP_POST || !is_files(head)) return;
     head->method = http_method_of(name);
     if (head->method == HTTP_HEAD && http_head_field(head, HTTP_TUS_VERSION).data == NULL)

@@ -22,6 +22,7 @@
 #include "chatd/net/egress.h"
 #include "chatd/net/transport.h"
 #include "chatd/net/transport_csp.h"
+#include "chatd/net/transport_socket.h"
 #include "raft/program/list.h"
 
 struct http;
@@ -113,6 +114,7 @@ struct conn_times {
     uint64_t since_ms;    /* Entered its phase; a request after others: its first byte came. */
     uint64_t heard_ms;    /* Anything came. */
     uint64_t said_ms;     /* Anything was written. */
+    uint64_t ping_ms;     /* When a socket for Socket Mode was last pinged. */
     bool pinged;          /* Since heard_ms. */
     bool needed;          /* Pings come sooner. */
     uint64_t stall_ms;    /* Since when its socket took no byte; 0: nothing waits. */
@@ -127,6 +129,7 @@ struct conn_times {
 struct conn_framing {
     bool deflate; /* It has permessage-deflate. */
     bool binary;  /* Its subprotocol is PROTOCOL_BINARY. */
+    bool slack;   /* It is for Socket Mode, and has no subprotocol. */
     bool rx_binary, rx_compressed;
 };
 
@@ -154,6 +157,7 @@ struct conn {
     struct buf cookie; /* Of its request. transport_cookie.c writes all three. */
     struct buf host;
     struct buf origin;
+    struct buf ticket; /* Socket Mode's, until the connection is open. */
     struct conn_times times;
 };
 
@@ -241,6 +245,8 @@ struct transport_drain {
 struct transport {
     uv_loop_t *loop; /* Borrowed. */
     struct transport_handlers handlers;
+    const struct socket_handlers *socket_handlers; /* May be NULL. */
+    struct message *bare_ping;                     /* Without the text that follows `ping`. */
     void *arg;
     struct transport_limits limits;
     struct {

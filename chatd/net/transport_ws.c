@@ -69,21 +69,6 @@ static void ended(struct conn *conn)
     conn_destroy(conn);
 }
 
-/* Handles all callbacks before the WebSocket is open. */
-static int http_callback(struct lws *wsi, enum lws_callback_reasons reason, void *user, void *in,
-                         size_t len)
-{
-    (void)user;
-    (void)in;
-    (void)len;
-    if (reason == LWS_CALLBACK_SERVER_NEW_CLIENT_INSTANTIATED) adopted(wsi);
-    struct conn *conn = lws_get_opaque_user_data(wsi);
-    /* WSI_DESTROY is a socket's last callback, whether or not it was upgraded. */
-    if (conn != NULL && (reason == LWS_CALLBACK_CLOSED_HTTP || reason == LWS_CALLBACK_WSI_DESTROY))
-        ended(conn);
-    return 0;
-}
-
 static void established(struct conn *conn)
 {
     struct ws_io *io = &conn->websocket->io;
@@ -153,6 +138,20 @@ static int ws_callback(struct lws *wsi, enum lws_callback_reasons reason, void *
         default:
             return 0;
     }
+}
+
+/* Handles all callbacks before the WebSocket is open. One without a subprotocol stays here. */
+static int http_callback(struct lws *wsi, enum lws_callback_reasons reason, void *user, void *in,
+                         size_t len)
+{
+    if (reason == LWS_CALLBACK_SERVER_NEW_CLIENT_INSTANTIATED) adopted(wsi);
+    struct conn *conn = lws_get_opaque_user_data(wsi);
+    if (conn == NULL) return 0;
+    /* WSI_DESTROY is a socket's last callback, whether or not it was upgraded. */
+    if (reason != LWS_CALLBACK_CLOSED_HTTP && reason != LWS_CALLBACK_WSI_DESTROY)
+        return conn->framing.slack ? ws_callback(wsi, reason, user, in, len) : 0;
+    ended(conn);
+    return 0;
 }
 
 static void read_more(struct conn *conn, unsigned reads)
@@ -309,12 +308,15 @@ void websocket_open(struct conn *conn, struct slice key)
 {
     struct transport *t = conn->t;
     char text[HANDSHAKE_BYTES];
+    const char *protocol = conn->framing.binary  ? "Sec-WebSocket-Protocol: " PROTOCOL_BINARY "\r\n"
+                           : conn->framing.slack ? ""
+                                                 : "Sec-WebSocket-Protocol: " PROTOCOL_TEXT "\r\n";
     int len = snprintf(text, sizeof(text),
                        "GET /ws HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\n"
                        "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
-                       "Sec-WebSocket-Protocol: %s\r\nSec-WebSocket-Key: %.*s\r\n%s\r\n",
-                       conn->framing.binary ? PROTOCOL_BINARY : PROTOCOL_TEXT, (int)key.len,
-                       (const char *)key.data, conn->framing.deflate ? DEFLATE_OFFER : "");
+                       "%sSec-WebSocket-Key: %.*s\r\n%s\r\n",
+                       protocol, (int)key.len, (const char *)key.data,
+                       conn->framing.deflate ? DEFLATE_OFFER : "");
     CHECK(len > 0 && (size_t)len < sizeof(text));
     conn->websocket = mem_zero(sizeof(*conn->websocket));
     ws_io_open(&conn->websocket->io, conn);
@@ -354,7 +356,7 @@ void websocket_close(struct conn *conn)
  * Our protocols request one byte of per-session data, because the library otherwise skips
  * LWS_CALLBACK_WS_SERVER_DROP_PROTOCOL. */
 static const struct lws_protocols protocols[] = {
-    {"-", http_callback, 0, 0, 0, NULL, 1 << 20},
+    {"-", http_callback, 1, RX_BUFFER_BYTES, 0, NULL, 1 << 20},
     {PROTOCOL_TEXT, ws_callback, 1, RX_BUFFER_BYTES, 0, NULL, 1 << 20},
     {PROTOCOL_BINARY, ws_callback, 1, BINARY_RX_BUFFER_BYTES, 0, NULL, 1 << 20},
     {NULL, NULL, 0, 0, 0, NULL, 0},

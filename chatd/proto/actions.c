@@ -37,6 +37,7 @@ static void validate_action(struct args *args, const struct value *action, unsig
     validate_text(args, action, path, "id", ARG_REQUIRED, ACTION_ID_BYTES_MAX);
     validate_choice(args, action, path);
     validate_text(args, action, path, "confirm", ARG_OPTIONAL, ACTION_VALUE_BYTES_MAX);
+    validate_text(args, action, path, "selected", ARG_OPTIONAL, ACTION_VALUE_BYTES_MAX);
     if (!value_given(options)) return;
     if (!value_is(options, VALUE_ARRAY)) {
         snprintf(path, sizeof(path), "b.actions[%u].options", index);

@@ -58,6 +58,7 @@ static const struct line {
     {"command.remove", NULL, "removed the command /{how} from {on}"},
     {"command.add", NULL, "created the command /{how} in {on}"},
     {"bot.actions", NULL, "changed where the clicks of {on} are sent"},
+    {"bot.bind", NULL, "changed which channel a name means for {on}"},
     {"bot.token", NULL, "issued a new token for {on}"},
     {"bot.adopt", NULL, "took ownership of {on}"},
     {"bot.remove", NULL, "removed {on}"},

@@ -31,6 +31,7 @@ enum slack_mention_kind {
 struct slack_mention {
     enum slack_mention_kind kind;
     const char *id;
+    bool typed;    /* It is plain text, such as @channel, and not markup. */
     bool notifies; /* False inside a shared message or a link preview. */
 };
 

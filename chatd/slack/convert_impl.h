@@ -50,7 +50,7 @@ static inline struct slice either(struct slice first, struct slice second)
 /* ---- references.c ---- */
 
 /* Look up a mention with the caller's resolver. On failure, return false and leave `name` as is. */
-bool mention_resolve(struct converter *c, enum slack_mention_kind kind, struct slice id,
+bool mention_resolve(struct converter *c, enum slack_mention_kind kind, struct slice id, bool typed,
                      struct buf *name);
 /* Append a mention. `label`, which may be empty, is shown if the resolver finds no name. */
 void mention_put(struct converter *c, enum slack_mention_kind kind, struct slice id,

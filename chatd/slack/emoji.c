@@ -83,3 +83,17 @@ char *emoji_reaction(const char *name)
     buf_free(&text);
     return result;
 }
+
+void emoji_reaction_name(struct slice emoji, struct buf *out)
+{
+    for (const struct emoji_name *one = EMOJI_NAMES; one < EMOJI_NAMES + EMOJI_NAMES_COUNT; one++) {
+        if (!slice_is(emoji, one->emoji)) continue;
+        struct slice tone = slice_str(one->name);
+        buf_append(out, slice_split(&tone, ':'));
+        if (tone.len > 0) buf_printf(out, "::skin-tone-%s", (const char *)tone.data);
+        return;
+    }
+    bool is_custom = emoji.len > 2 && slice_starts(emoji, ":");
+    buf_append(out,
+               is_custom ? (struct slice){(const char *)emoji.data + 1, emoji.len - 2} : emoji);
+}

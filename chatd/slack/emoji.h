@@ -21,5 +21,7 @@ size_t emoji_find(struct slice text, const char **emoji);
 /* Return the emoji for a reaction's name, or ":name:" for a custom emoji. The caller frees the
  * result. */
 char *emoji_reaction(const char *name);
+/* The reverse: append the name for a reaction. An unknown emoji is appended as it is. */
+void emoji_reaction_name(struct slice emoji, struct buf *out);
 
 #endif /* CHATD_SLACK_EMOJI_H_ */

@@ -14,12 +14,13 @@ bool is_broadcast(struct slice id)
            slice_is(id, "all");
 }
 
-bool mention_resolve(struct converter *c, enum slack_mention_kind kind, struct slice id,
+bool mention_resolve(struct converter *c, enum slack_mention_kind kind, struct slice id, bool typed,
                      struct buf *name)
 {
     if (c->options->resolve == NULL || id.len == 0) return false;
     char *key = mem_string(id);
-    struct slack_mention mention = {.kind = kind, .id = key, .notifies = !c->quoting};
+    struct slack_mention mention = {
+        .kind = kind, .id = key, .typed = typed, .notifies = !c->quoting};
     bool found = c->options->resolve(c->options->arg, &mention, name);
     free(key);
     return found;
@@ -46,7 +47,7 @@ void mention_put(struct converter *c, enum slack_mention_kind kind, struct slice
                  struct slice label, unsigned flags)
 {
     struct buf name = {0};
-    if (!mention_resolve(c, kind, id, &name)) {
+    if (!mention_resolve(c, kind, id, false, &name)) {
         label = either(label, id);
         if (!is_one_of(byte_at(label, 0), "@#")) buf_str(&name, kind == SLACK_CHANNEL ? "#" : "@");
         buf_append(&name, label);

@@ -100,7 +100,7 @@ static size_t scan_username(struct scanner *s, size_t i)
         id[len++] = (char)tolower(c);
     for (; len > 0; len--) {
         struct slice key = {id, len};
-        if (mention_resolve(s->c, is_broadcast(key) ? SLACK_BROADCAST : SLACK_USERNAME, key,
+        if (mention_resolve(s->c, is_broadcast(key) ? SLACK_BROADCAST : SLACK_USERNAME, key, true,
                             &name)) {
             doc_text(&s->c->doc, buf_bytes(&name), s->flags);
             buf_free(&name);

@@ -643,7 +643,7 @@ virtual_test(repeating_test parley_chat
 target_link_options(repeating_test PRIVATE LINKER:--wrap=db_commit)
 
 # These tests are in JavaScript, and run on real processes.
-web_tests(process sanitized bots/approvals bots/bolt limits/waiting live/permit)
+web_tests(process sanitized bots/approvals bots/bolt bots/slack_apps limits/waiting live/permit)
 parley_needs(web_bolt_test build:chatd)
 web_test(compression_test browser net/compression sanitized)
 web_test(drafts_test process sync/drafts sanitized)

@@ -192,9 +192,7 @@ export class Cluster {
 
     #fetchOps(name, route) {
         const args = this.argumentsOf(name);
-        // If a test has blocked its event loop, the server may have closed a kept connection.
-        const headers = { connection: 'close' };
-        return fetch(`http://${args[args.indexOf('--ops') + 1]}${route}`, { headers });
+        return fetch(`http://${args[args.indexOf('--ops') + 1]}${route}`);
     }
 
     /* Returns the code of a new invitation. */

@@ -1,6 +1,7 @@
 /* chatd/db/life_cycle/table.c -- a row for every stream and key; see life_cycle.h.
  *
  * The columns are: keys, owner, deletion, export, erasure, hold, restore. */
+#include "chatd/db/bot_channel.h"
 #include "chatd/db/followed.h"
 #include "chatd/db/life_cycle/life_cycle.h"
 #include "chatd/db/tombstone.h"
@@ -133,6 +134,7 @@ static const struct life_cycle USER_ROWS[] = {
     {KEYS(USER_QR_LOGIN), PERSONAL(DELETED_BY("its use"), SECRET, DO(ACCESS_GRANT))},
     {KEYS(USER_BOT), PERSONAL(PERMANENT, INTERNAL, DO(ACCESS_OWNER))},
     {KEYS(USER_HOOK), PERSONAL(DELETED_BY("bot.remove"), SECRET, DO(ACCESS_SECRET))},
+    {KEYS(USER_CHANNEL_NAME), PERSONAL(PERMANENT, INTERNAL, AS_BACKED_UP)},
     {KEYS(USER_TOKEN_LIMITS),
      PERSONAL(DELETED_BY("parley bot token"), INTERNAL, DO(ACCESS_RESTRICTION))},
 

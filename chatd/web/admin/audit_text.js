@@ -210,6 +210,7 @@ const WORDS = new Map([
     ['hold.add', ({ on }) => t('Placed a legal hold on {on}', { on })],
     ['check.repair', () => t('Checked and repaired the derived data')],
     ['hold.lift', ({ on }) => t('Lifted the legal hold on {on}', { on })],
+    ['bot.bind', ({ on }) => t('Changed which channel a name means for {on}', { on })],
     ['bot.actions', ({ on }) => t('Changed where the clicks of {on} are sent', { on })],
     ['bot.token', ({ on }) => t('Issued a new token for {on}', { on })],
     ['cluster.supersede', () => t('Recorded which clusters this one replaces')],

@@ -4,6 +4,7 @@
 
 import { html, nothing } from 'lit-html';
 import { guard } from 'lit-html/directives/guard.js';
+import { repeat } from 'lit-html/directives/repeat.js';
 
 import { t } from '../i18n/i18n.js';
 import { sourceOf } from '../markdown/body.js';
@@ -32,11 +33,13 @@ export function commandOf(typed) {
     return whole === undefined ? null : { name, text };
 }
 
+/** @typedef {{c: string, text: string, bot?: string, b?: any}} Response - `b` is the body of a private reply */
+
 export class Commands {
     /** @param {import('./composer.js').Composer} composer */
     constructor(composer) {
         this.composer = composer;
-        /** @type {{c: string, text: string, bot: string}[]} The responses that the user has not closed. */
+        /** @type {Response[]} The responses that the user has not closed. */
         this.responses = [];
         /** @type {{one: unknown, typed: string, why: string, confirmed?: boolean} | null} */
         this.unknown = null; // The text in the field, if it names no command.
@@ -82,25 +85,30 @@ export class Commands {
     }
 
     /**
-     * A delayed response can arrive before the immediate one, or while another chat is open.
-     * @param {string} c
-     * @param {string} text
+     * A delayed response can arrive before the immediate one, or while another chat is open. One that
+     * replaces others is kept even without a text, because they may still be on their way.
+     * @param {Response} response
      */
-    add(c, text, bot = '') {
-        if (text === '') return;
-        this.responses = [...this.responses, { c, text, bot }].slice(-RESPONSES_MAX);
+    add(response, isImmediate = false) {
+        const { c, text, b } = response;
+        const isSame = (/** @type {Response} */ other) =>
+            b?.id && other.b?.id === b.id && other.c === c;
+        const isReplaced = this.responses.some((other) => isSame(other) && other.b.replaces);
+        if ((text === '' && !b?.replaces) || (isImmediate && isReplaced)) return;
+        const others = this.responses.filter((other) => !(b?.replaces && isSame(other)));
+        this.responses = [...others, response].slice(-RESPONSES_MAX);
         this.composer.draw();
     }
 
     /** A bot's private reply, which may follow a click in the Inbox or a thread. @param {any} note */
-    async addPrivate({ c, u, b }) {
+    async addPrivate({ c, u, b }, isImmediate = false) {
         const { one, root, app } = this.composer;
         if (typeof b?.text !== 'string') return;
         await app.client.people.load([u]).catch(() => {});
         const bot = app.client.people.face(u).name;
         const text = sourceOf(b);
-        this.add(c, text, bot);
-        if (one?.c !== c || root.offsetParent === null)
+        this.add({ c, text, bot, b }, isImmediate);
+        if (text !== '' && (one?.c !== c || root.offsetParent === null))
             toast(t('{bot}, only to you: {text}', { bot, text: unmarked(text, TOAST_LETTERS) }));
     }
 
@@ -109,19 +117,32 @@ export class Commands {
         this.composer.draw();
     }
 
+    /** @param {Response} response */
+    content({ text, bot, b }) {
+        const nodes = (/** @type {string} */ source) =>
+            html`<div>${guard([source], () => textNodes(source))}</div>`;
+        if (typeof b?.ticket !== 'string' || !Array.isArray(b.actions)) return nodes(text);
+        import('../messages/interactive.js').catch(() => {}); // The next draw tries again.
+        const row = { b, text, written: true, face: { name: bot } };
+        const context = { one: this.composer.one, actions: { react: true } };
+        return html`<message-controls .shown=${{ row, context, text: nodes }}></message-controls>`;
+    }
+
     render() {
-        const shown = this.responses.filter(({ c }) => c === this.composer.one?.c);
-        /** @param {{text: string, bot: string}} response */
-        const line = ({ text, bot }) => [
-            bot
+        const shown = this.responses.filter(({ c, text }) => c === this.composer.one?.c && text);
+        /** @param {Response} response */
+        const line = (response) => [
+            response.bot
                 ? html`<div class="quiet-text">
-                      ${t('From {bot}, only visible to you', { bot })}
+                      ${t('From {bot}, only visible to you', { bot: response.bot })}
                   </div>`
                 : nothing,
-            html`<div>${guard([text], () => textNodes(text))}</div>`,
+            this.content(response),
         ];
         return html`<div class="editing answer" role="status" ?hidden=${shown.length === 0}>
-                <div class="answer-text" dir="auto">${shown.map(line)}</div>
+                <div class="answer-text" dir="auto">
+                    ${repeat(shown, (response) => response, line)}
+                </div>
                 ${iconAction('close', t('Close'), () => this.clear())}
             </div>
             <div role="status">${this.unknownNotice()}</div>`;
@@ -178,8 +199,9 @@ export class Commands {
             const reply = this.able
                 ? this.groups.command(one.c, name, text)
                 : Promise.reject({ t: 'FIELD' });
-            const { text: said = '' } = await reply;
-            this.add(one.c, said);
+            const { text: said = '', u, b } = await reply;
+            if (b) await this.addPrivate({ c: one.c, u, b }, true);
+            else this.add({ c: one.c, text: said });
         } catch (/** @type {any} */ refusal) {
             const unknown = refusal.t === 'FIELD';
             const why = unknown

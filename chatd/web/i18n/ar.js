@@ -408,6 +408,7 @@ export default {
     'Changed their recovery key or an encryption passkey':
         'غيّر مفتاح الاسترداد أو مفتاح مرور للتشفير',
     'Changed where the clicks of {on} are sent': 'غيّر وجهة إرسال نقرات {on}',
+    'Changed which channel a name means for {on}': 'غيّر القناة التي يشير إليها اسم لدى {on}',
     'Channel': 'قناة',
     '{channel} is archived. You can read it, but not post.':
         'القناة {channel} مؤرشفة. يمكنك قراءتها دون النشر فيها.',

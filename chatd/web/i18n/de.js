@@ -432,6 +432,8 @@ export default {
         'Hat den eigenen Wiederherstellungsschlüssel oder einen Passkey für die Verschlüsselung geändert',
     'Changed where the clicks of {on} are sent':
         'Hat geändert, wohin die Klicks für {on} gesendet werden',
+    'Changed which channel a name means for {on}':
+        'Hat geändert, welchen Kanal ein Name für {on} bezeichnet',
     'Channel': 'Channel',
     '{channel} is archived. You can read it, but not post.':
         '{channel} ist archiviert. Du kannst lesen, aber nichts posten.',

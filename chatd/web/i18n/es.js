@@ -423,6 +423,8 @@ export default {
     'Changed their recovery key or an encryption passkey':
         'Cambió su clave de recuperación o una llave de acceso de cifrado',
     'Changed where the clicks of {on} are sent': 'Cambió adónde se envían los clics de {on}',
+    'Changed which channel a name means for {on}':
+        'Cambió el canal al que se refiere un nombre para {on}',
     'Channel': 'Canal',
     '{channel} is archived. You can read it, but not post.':
         '{channel} está archivado. Puedes leerlo, pero no publicar.',

@@ -430,6 +430,8 @@ export default {
     'Changed their recovery key or an encryption passkey':
         'A modifié sa clé de récupération ou une clé d’accès de chiffrement',
     'Changed where the clicks of {on} are sent': 'A modifié la destination des clics de {on}',
+    'Changed which channel a name means for {on}':
+        'A modifié le canal désigné par un nom pour {on}',
     'Channel': 'Canal',
     '{channel} is archived. You can read it, but not post.':
         '{channel} est archivé. Vous pouvez le lire, mais pas y publier.',

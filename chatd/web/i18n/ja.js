@@ -422,6 +422,7 @@ export default {
     'Changed their recovery key or an encryption passkey':
         '復元キーまたは暗号化用のパスキーを変更しました',
     'Changed where the clicks of {on} are sent': '{on}のクリックの送信先を変更しました',
+    'Changed which channel a name means for {on}': '{on}が使うチャンネル名の対応先を変更しました',
     'Channel': 'チャンネル',
     '{channel} is archived. You can read it, but not post.':
         '{channel}はアーカイブされています。閲覧はできますが、投稿はできません。',

@@ -10,7 +10,7 @@ import { showMenu } from '../ui/menu.js';
 
 /** @import { Shown } from './interactive.js' */
 /** @typedef {{label?: string, value?: string}} Choice */
-/** @typedef {Choice & {id?: string, style?: string, confirm?: string, line?: number, options?: Choice[]}} Action */
+/** @typedef {Choice & {id?: string, style?: string, confirm?: string, line?: number, options?: Choice[], selected?: string}} Action */
 
 const ACTIONS_MAX = 100;
 const OPTIONS_MAX = 100;
@@ -29,6 +29,8 @@ export class BotButtons {
     why = '';
     /** The click whose outcome is unknown. Repeating it reuses its key, so the bot gets it once. */
     unsettled = { target: '', key: '' };
+    /** By id, what the user chose in a menu, and what the bot had selected then. @type {Map<string, {value: string, selected: string}>} */
+    choices = new Map();
 
     /** @param {() => void} draw */
     constructor(draw) {
@@ -65,6 +67,15 @@ export class BotButtons {
             </div>`;
     }
 
+    /** The option that a menu shows. An update by the bot can override the user's choice. @param {Action} action */
+    chosen({ id = '', options, selected }) {
+        if (selected === undefined) return undefined;
+        const own = this.choices.get(id);
+        const find = (/** @type {string} */ wanted) =>
+            options?.find(({ value }) => value === wanted);
+        return (own?.selected === selected && find(own.value)) || find(selected);
+    }
+
     /** @param {Action} action @param {Shown} shown @param {boolean} encrypted */
     button(action, shown, encrypted) {
         const { label = '', options, style } = action;
@@ -79,6 +90,7 @@ export class BotButtons {
             if (options) showMenu(label, event, options.slice(0, OPTIONS_MAX).map(item));
             else this.click(action, action, shown);
         };
+        const chosen = this.chosen(action)?.label;
         const look =
             style === 'primary' ? 'primary' : style === 'danger' ? 'secondary bad' : 'secondary';
         return html`<button
@@ -86,18 +98,28 @@ export class BotButtons {
             class=${look}
             dir="auto"
             aria-haspopup=${options ? 'menu' : nothing}
+            aria-label=${chosen ? `${label}: ${chosen}` : nothing}
             aria-disabled=${this.busy ? 'true' : nothing}
             ?disabled=${encrypted || !shown.context.actions?.react}
             @click=${press}
         >
-            ${label}
+            ${chosen ?? label}
         </button>`;
     }
 
     /** @param {Action} action @param {Choice} choice @param {Shown} shown */
-    async click({ id = '', confirm }, { label = '', value }, { row, context: { one } }) {
+    async click(
+        { id = '', confirm, selected },
+        { label = '', value = '' },
+        { row, context: { one } },
+    ) {
         if (confirm && !(await chooseDialog(confirm, label, t('Cancel')))) return;
-        const target = JSON.stringify([id, value]);
+        if (selected !== undefined) this.choices.set(id, { value, selected });
+        /** @type {Record<string, string | undefined>} */
+        const state = Object.fromEntries(
+            row.b.actions.map((/** @type {Action} */ menu) => [menu.id, this.chosen(menu)?.value]),
+        );
+        const target = JSON.stringify([id, value, state]);
         if (this.unsettled.target !== target) this.unsettled = { target, key: randomId() };
         Object.assign(this, { busy: true, why: '' });
         this.draw();
@@ -105,7 +127,8 @@ export class BotButtons {
         try {
             const fields = {
                 c: one.c,
-                s: row.s,
+                ...(row.s ? { s: row.s } : { ticket: row.b.ticket }),
+                state: Object.values(state).some(Boolean) ? state : undefined,
                 action: id,
                 value: value || undefined,
                 key: this.unsettled.key,

@@ -4,7 +4,7 @@
  * Method: users click through the first front-end, and the bots use the second. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import http from 'node:http';
@@ -89,7 +89,7 @@ before(async () => {
     app.action(/.*/, async ({ ack, action, body, client, respond }) => {
         clicks.push(body);
         await ack();
-        const where = { channel: body.channel.id, ts: body.message.ts };
+        const where = { channel: body.channel.id, ts: body.message?.ts };
         if (action.action_id === 'approve') {
             const blocks = [body.message.blocks.at(-1), section(`Approved by <@${body.user.id}>`)];
             await client.chat.update({ ...where, text: 'Approved', blocks });
@@ -139,7 +139,8 @@ test('a Bolt app gets a click once, updates its message and answers privately', 
     const ts = await post();
     await Promise.all([1, 2, 3].map(() => click(seqOf(ts), 'decision/approve', '41', 'same')));
     await privately('Noted');
-    assert.deepEqual(await shown(seqOf(ts)), { text: 'Thanks\nApproved by @bob' });
+    const { text, actions: left } = await shown(seqOf(ts));
+    assert.deepEqual([text, left], ['Thanks\nApproved by @bob', undefined]);
     await click(seqOf(ts), 'decision/approve', '41', 'same');
     assert.equal(clicks.length, 1);
     const [{ user, container, message, actions }] = clicks;
@@ -183,12 +184,10 @@ test('the Web API changes only the message that is named, and refuses by name wh
         chat.postEphemeral({ channel: c, user: 'carol', text: 'x' }),
         'user_not_in_channel',
     );
-    const ephemeral = chat.postEphemeral({ channel: c, user: 'bob', text: 'x', blocks: request });
-    await refused(ephemeral, 'invalid_blocks', /ephemeral/);
     const picker = section('When?', { accessory: { type: 'datepicker', action_id: 'day' } });
     await refused(post({ blocks: [picker] }), 'invalid_blocks', /datepicker/);
     await refused(
-        post({ blocks: [section('x'.repeat(16000)), request[1]] }),
+        post({ blocks: [section(randomBytes(12000).toString('hex')), request[1]] }),
         'msg_blocks_too_long',
     );
     await refused(views.open({ trigger_id: 't', view: {} }), 'unknown_method', /views\.open/);
@@ -197,7 +196,7 @@ test('the Web API changes only the message that is named, and refuses by name wh
     await refused(chat.update({ channel: c, ts, text: 'x' }), 'message_not_found');
 });
 
-test("a command's private response keeps its text, and says that its buttons do not work", async () => {
+test("a command's private response has buttons, which only that user can click", async () => {
     const flags = ['--chat', c, '--to', appServer.url, '--url', cluster.origin(2)];
     await cluster.parley(
         'command',
@@ -209,8 +208,17 @@ test("a command's private response keeps its text, and says that its buttons do 
         'slack',
         ...flags,
     );
-    const { text } = await bob.ask('command', { c, name: 'ask' });
-    assert.match(text, /Deploy[^]*Thanks\n\n.*does not support buttons or menus in ephemeral/);
+    const { b } = await bob.ask('command', { c, name: 'ask' });
+    const fields = { c, ticket: b.ticket, action: 'decision/where', value: 's', key: 'k' };
+    await assert.rejects(alice.ask('action', fields), { t: 'VER' });
+    await bob.ask('action', fields);
+    await privately('To Staging');
+    const { note } = pushes.findLast(({ note }) => note?.b.text === 'To Staging');
+    assert.deepEqual([note.b.id, note.b.replaces], [b.id, true]);
+    assert.deepEqual(
+        [clicks.at(-1).container.is_ephemeral, clicks.at(-1).message],
+        [true, undefined],
+    );
 });
 
 test('a click fails while the app is down, and without a server, its buttons are only text', async () => {

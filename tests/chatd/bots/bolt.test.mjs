@@ -75,7 +75,7 @@ function addListeners() {
     app.event(/.*/, async ({ body, context }) => events.push({ ...body.event, body, context }));
     app.message('ping', async ({ message, say }) => {
         const { ts } = await say({
-            text: `pong <@${message.user}> <@carol> <!channel>`,
+            text: `pong <@${message.user}> <@carol> @here`,
             thread_ts: message.thread_ts ?? message.ts,
         });
         events.push({ said: ts });
@@ -133,7 +133,7 @@ test("a command has Slack's fields, and is acknowledged in each of the three way
         is_enterprise_install: 'false',
     });
     assert.ok(url.startsWith(cluster.origin(2)) && trigger);
-    assert.deepEqual(await run('private'), { text: 'only for you' });
+    assert.equal((await run('private')).text, 'only for you');
     assert.deepEqual(await run('public'), {});
     assert.equal((await posted(ops, '**for all**')).u, bot);
 });
@@ -141,7 +141,7 @@ test("a command has Slack's fields, and is acknowledged in each of the three way
 test('respond() reaches the user or the group, and say() the group', async () => {
     await bob.ask('command', { c: ops, name: 'deploy', text: 'slow' });
     const { note } = await first(pushes, ({ note }) => note?.k === 'command');
-    assert.deepEqual([note.c, note.u, note.b], [ops, commands[0].api_app_id, { text: 'working' }]);
+    assert.deepEqual([note.c, note.u, note.b.text], [ops, commands[0].api_app_id, 'working']);
     await posted(ops, 'done');
     await posted(ops, '**said**');
     assert.doesNotMatch(JSON.stringify(await history(ops)), /working|only for you/);
@@ -213,7 +213,7 @@ test('messages, mentions, edits and deletions arrive as events, in each group', 
     assert.equal(message.text, `<@${bot}> ping &lt;@alice&gt; &amp; @deployer @Deploy`);
     assert.deepEqual([message.user, message.channel, mention.ts], ['bob', ops, message.ts]);
     assert.notEqual(mention.body.event_id, message.body.event_id);
-    const pong = await posted(ops, 'pong @Bob B @carol @channel'); // Carol is not a member.
+    const pong = await posted(ops, 'pong @Bob B @carol @here'); // Carol is not a member.
     assert.deepEqual([pong.th, pong.ment], [root.s, ['bob', 'carol']]);
 
     const change = (k, re, b) => bob.ask('send', { c: ops, key: k, k, re, b });
@@ -261,17 +261,23 @@ test('chat.postMessage takes the name of a channel or the id of a user', async (
     for (const channel of ['#closed', 'nobody', '#', '', 'x'.repeat(5000)])
         assert.equal(await post(channel), 'channel_not_found');
 
+    // A name stays with its channel, whatever the channels are called later.
+    await alice.ask('chat.set', { c: alerts, title: 'Renamed' });
     const second = await create(bob, 'alerts');
-    await until('there are two', async () => (await post('#alerts')) === 'ambiguous_channel');
-    await bob.ask('chat.archive', { c: second });
-    assert.equal(await post('#alerts'), alerts);
-
-    // Archiving a channel must not hand its messages to a private one that came later.
-    await bob.ask('chat.unarchive', { c: second });
-    await alice.ask('chat.archive', { c: alerts });
-    assert.equal(await post('#alerts'), 'ambiguous_channel');
-    await bob.ask('chat.set', { c: second, settings: { join: 'open' } });
+    await until('the bot has the channel', async () => (await post(second)) === second);
+    assert.deepEqual([await post('#ALERTS'), await post('#renamed')], [alerts, alerts]);
+    await alice.ask('chat.kick', { c: alerts, users: [bot] });
+    assert.equal(await post('#alerts'), 'channel_not_found');
+    await cluster.parley('bot', 'bind', bot, 'alerts', second);
     assert.equal(await post('#alerts'), second);
+
+    // Archiving a channel must not hand a new name to a private one that came later.
+    const [early, late] = [await create(alice, 'Twin'), await create(bob, 'twin')];
+    assert.equal(await post('#twin'), 'ambiguous_channel');
+    await alice.ask('chat.archive', { c: early });
+    assert.equal(await post('#twin'), 'ambiguous_channel');
+    await bob.ask('chat.set', { c: late, settings: { join: 'open' } });
+    assert.equal(await post('#twin'), late);
 });
 
 test("chat.postMessage takes Slack's other ways to give a text and a thread", async () => {

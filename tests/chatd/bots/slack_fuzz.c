@@ -2,8 +2,11 @@
  * produce valid message text. The first input byte selects whether the remaining bytes are the
  * `text` field or the whole body, and the declared charset. */
 #include "chatd/bots/slack.h"
+#include "chatd/bots/slack_form.h"
+#include "chatd/files/form_part.h"
 #include "chatd/proto/out.h"
 #include "chatd/slack/convert.h"
+#include "log/base/bytes.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
@@ -18,6 +21,43 @@ static void check_truncation(struct slice text)
     CHECK(utf8_valid_bytes(buf_bytes(&out)) == out.len);
     json_decref(message);
     buf_free(&out);
+}
+
+/* What is stored comes back. */
+static void check_form(const struct slack_message *message)
+{
+    json_t *body = json_pack("{s:s%, s:O*, s:[]}", "text", message->text.data, message->text.len,
+                             "actions", message->controls.actions, "literal");
+    CHECK(slack_form_store(body, message->form, true));
+    json_t *loaded = slack_form_load(body);
+    CHECK(json_equal(loaded, message->form));
+    json_decref(loaded);
+    json_decref(body);
+}
+
+/* An upload's form gives the same result in whatever pieces it arrives. */
+static bool take_form(struct slice body, size_t size, size_t piece_bytes, struct buf *file)
+{
+    struct form_part part = {.left = size};
+    bool valid = true;
+    for (size_t at = 0; valid && at < body.len; at += piece_bytes) {
+        bool last = body.len - at <= piece_bytes;
+        struct slice piece = slice_range(body, at, last ? body.len : at + piece_bytes);
+        valid = form_part_take(&part, &piece, last);
+        if (valid) buf_append(file, piece);
+    }
+    buf_free(&part.around);
+    return valid;
+}
+
+static void check_upload(struct slice body, size_t size)
+{
+    struct buf whole = {0}, pieced = {0};
+    bool valid = take_form(body, size, body.len, &whole);
+    CHECK(valid == take_form(body, size, 1 + size % 7, &pieced));
+    CHECK(!valid || (whole.len == size && slice_equal(buf_bytes(&whole), buf_bytes(&pieced))));
+    buf_free(&whole);
+    buf_free(&pieced);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
@@ -40,15 +80,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
         buf_put(&body, rest.data, rest.len);
     }
     struct slice type = slice_str(TYPES[data[0] / 2 % ARRAY_COUNT(TYPES)]);
-    if (slack_read_with(buf_bytes(&body), type, &(struct slack_reader){.clickable = bytes & 1},
+    if (slack_read_with(buf_bytes(&body), type,
+                        &(struct slack_reader){.clickable = bytes & 1, .keeps_form = true},
                         &message) == 0) {
         CHECK(message.text.len > 0 && message.text.len <= SLACK_TEXT_BYTES_MAX);
         CHECK(message.name.len <= SLACK_NAME_BYTES_MAX);
         CHECK(utf8_valid_bytes(buf_bytes(&message.text)) == message.text.len);
         CHECK(utf8_valid_bytes(buf_bytes(&message.name)) == message.name.len);
+        check_form(&message);
         slack_free(&message);
     }
     buf_free(&body);
     if (data[0] & 1) check_truncation(rest);
+    if (rest.len > 0) check_upload(rest, data[0] % 16);
     return 0;
 }

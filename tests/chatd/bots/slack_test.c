@@ -236,6 +236,15 @@ Test(slack, long_urls_are_dropped_only_if_the_message_does_not_fit)
     buf_free(&text);
 }
 
+static void expect_mentions(const struct slack_message *message, bool with_typed, const char *list)
+{
+    struct buf field = {0};
+    slack_write_mentions(message, with_typed, &field);
+    buf_u8(&field, '\0');
+    cr_expect_str_eq((char *)field.data + strlen("\"ment\":"), list);
+    buf_free(&field);
+}
+
 static bool name_of(void *calls, struct slice user, struct buf *name)
 {
     ++*(int *)calls;
@@ -250,13 +259,12 @@ Test(slack, mentions_are_collected_once_and_not_from_code_or_quotes)
     cr_assert_eq(
         slack_read_with(slice_str("{'text':'<@alice> <@alice> <@bob> @here `@all` a@all',"
                                   "'attachments':[{'is_share':true,'text':'<!channel>'}]}"),
-                        slice_str(""), &(struct slack_reader){name_of, &calls, false}, &message),
+                        slice_str(""), &(struct slack_reader){name_of, .arg = &calls}, &message),
         0);
-    char *mentions = json_dumps(message.mentions, JSON_COMPACT);
-    cr_expect_str_eq(mentions, "[\"alice\",\"bob\",\"@online\"]");
+    expect_mentions(&message, false, "[\"alice\",\"bob\"]");
+    expect_mentions(&message, true, "[\"alice\",\"bob\",\"@online\"]");
     cr_expect(slice_starts(buf_bytes(&message.text), "@Alice A @Alice A @bob @here"));
     cr_expect_eq(calls, 2);
-    free(mentions);
     slack_free(&message);
 }
 
@@ -331,9 +339,7 @@ Test(slack, a_sender_can_keep_typed_names_from_being_mentions)
     for (size_t i = 0; i < ARRAY_COUNT(BODIES); i++) {
         struct slack_message message;
         cr_assert_eq(slack_read(slice_str(BODIES[i]), slice_str(""), &message), 0);
-        char *mentions = json_dumps(message.mentions, JSON_COMPACT);
-        cr_expect_str_eq(mentions, "[\"@online\"]", "%s", BODIES[i]);
-        free(mentions);
+        expect_mentions(&message, true, "[\"@online\"]");
         slack_free(&message);
     }
 }

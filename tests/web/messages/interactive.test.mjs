@@ -1,6 +1,9 @@
 /* tests/web/messages/interactive.test.mjs -- polls and a bot's buttons, in the browser. */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import http from 'node:http';
+import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 
 import { pollBody } from '../../../chatd/js/chats/polls.js';
@@ -157,4 +160,42 @@ test("a bot's buttons work in the chat and in the Inbox, and say when the bot is
         return line.y + line.height <= list.y + list.height;
     });
     assert.equal(await alice.getByText('The server is busy.').count(), 0);
+});
+
+test("a Slack app's private reply has a menu that keeps its choice, and can be replaced", async (t) => {
+    const plain = (text) => ({ type: 'plain_text', text });
+    const options = ['test', 'prod'].map((value) => ({ text: plain(value), value }));
+    const elements = [
+        { type: 'static_select', action_id: 'where', options, initial_option: options[0] },
+        { type: 'button', action_id: 'ship', text: plain('Ship it') },
+    ];
+    const server = http.createServer(async (request, response) => {
+        const form = new URLSearchParams(await text(request));
+        const blocks = [{ type: 'actions', block_id: 'b', elements }];
+        response.end(JSON.stringify(form.has('command') ? { blocks } : {}));
+        const click = JSON.parse(form.get('payload'));
+        if (click?.actions[0].action_id !== 'ship') return;
+        const body = { text: `Shipped to ${click.state.values.b.where.selected_option.value}` };
+        await fetch(click.response_url, { method: 'POST', body: JSON.stringify(body) });
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close().closeAllConnections());
+    const where = ['--chat', c, '--url', cluster.origin(2)];
+    await cluster.parley(
+        'app',
+        'add',
+        'Shipper',
+        ...where,
+        '--to',
+        `http://127.0.0.1:${server.address().port}`,
+    );
+    await cluster.parley('command', 'add', 'ship', '--app', 'Shipper', ...where);
+
+    await say(alice, '/ship ');
+    await alice.getByRole('button', { name: /: test$/ }).click();
+    await alice.getByRole('menuitem', { name: 'prod' }).click();
+    await alice.getByRole('button', { name: /: prod$/, disabled: false }).waitFor();
+    await alice.getByRole('button', { name: 'Ship it' }).click();
+    await alice.getByText('Shipped to prod').waitFor();
+    assert.equal(await alice.getByRole('button', { name: 'Ship it' }).count(), 0);
 });

@@ -1,0 +1,31 @@
+/* chatd/bots/app_page.h -- delivers the next page of one chat's events to a Slack app, for
+ * app_events.c. Thread: the worker's. */
+#ifndef CHATD_BOTS_APP_PAGE_H_
+#define CHATD_BOTS_APP_PAGE_H_
+
+#include "chatd/bots/action_server.h"
+
+struct worker;
+
+/* How far an app is in a chat. To start at the bot's read receipt, zero it. */
+struct app_progress {
+    seq_t done;
+    seq_t mention_due;       /* This message was delivered, but its `app_mention` was not. */
+    unsigned failures_count; /* Of the attempts to deliver the next event. */
+    int last_status;
+};
+
+struct app_page {
+    struct task *task;
+    struct worker *worker;
+    struct slice bot, chat;
+    struct action_server server;
+    seq_t head; /* An event that the chat is known to have. */
+    struct app_progress *progress;
+    const bool *active; /* The delivery stops once this is false. */
+};
+
+/* Advance page->progress. After an error, the caller should pause before it tries again. */
+MUST_CHECK int app_page_deliver(const struct app_page *page);
+
+#endif /* CHATD_BOTS_APP_PAGE_H_ */
