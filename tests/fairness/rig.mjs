@@ -9,6 +9,7 @@ import net from 'node:net';
 import { User } from '../lib/client.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { program, run } from '../lib/environment.mjs';
+import { notYet, until } from '../lib/until.mjs';
 
 export const MIB = 1024 * 1024;
 export const PASSWORD = 'correct horse battery';
@@ -123,6 +124,10 @@ export class Rig {
 
     /* The CPU time that all daemons have used so far, and how much was charged, in seconds. */
     async work() {
+        // Thousands of readers can block this process until the server closes the connection.
+        const charged = await until('the metrics are read', () =>
+            this.cluster.metric('chatd_work_seconds_total').then((n) => [n], notYet),
+        );
         let used = 0;
         for (const name of ['chatd-1', ...this.cluster.running('logd')]) {
             const stat = (await readFile(`/proc/${this.cluster.pid(name)}/stat`, 'utf8')).split(
@@ -130,7 +135,7 @@ export class Rig {
             );
             used += (Number(stat[13]) + Number(stat[14])) / 100; // utime and stime, in ticks.
         }
-        return { used, charged: await this.cluster.metric('chatd_work_seconds_total') };
+        return { used, charged: charged[0] };
     }
 
     hangUp() {
