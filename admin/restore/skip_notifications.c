@@ -2,6 +2,7 @@
 #include "admin/restore/skip_notifications.h"
 
 #include "admin/cli/sync.h"
+#include "chatd/bots/action_server.h"
 #include "chatd/bots/relay.h"
 #include "chatd/db/bulk/batch.h"
 #include "raft/client/restored.h"
@@ -89,6 +90,19 @@ static int skip_pending_webhook(struct task *task, struct slice stream,
     return sync_commit(txn);
 }
 
+static int skip_pending_events(struct task *task, struct slice stream, const struct item_view *item)
+{
+    struct action_server server;
+    struct slice bot;
+    if (!key_strip(item->key, HOOKS_ACTIONS, &bot) ||
+        action_server_decode(item->value, &server) != 0 || server.events == 0)
+        return 0;
+    struct db_txn *txn = db_txn(task, stream);
+    server.events_since_ms = client_time_ms(task->client);
+    action_server_put(txn, bot, &server);
+    return sync_commit(txn);
+}
+
 int skip_notifications(struct cli_link *link)
 {
     int err = for_attributes(link->task, slice_str(WAITERS_STREAM), "", skip_pending_email);
@@ -97,6 +111,9 @@ int skip_notifications(struct cli_link *link)
     if (err == 0)
         err =
             for_attributes(link->task, slice_str(HOOKS_STREAM), HOOKS_TARGET, skip_pending_webhook);
+    if (err == 0)
+        err =
+            for_attributes(link->task, slice_str(HOOKS_STREAM), HOOKS_ACTIONS, skip_pending_events);
     /* Invalidate all response URLs, because they may have been used up since the backup. */
     if (err == 0) err = attributes_forget(link->task, slice_str(RESPONSES_STREAM));
     for (unsigned part = 0; part < client_partitions(link->client) && err == 0; part++)

@@ -24,13 +24,16 @@ static int events_set(void *field, const char *value, const char **why)
 
 static const struct command_option OPTIONS[] = {
     BOT_CHAT_OPTION("Add the app to the channel with this id or title"),
-    {"to", "URL", "Send requests to the app's server at URL (default: use Socket Mode)",
+    {"to", "URL",
+     "Send requests to the app's server at URL, or over Socket Mode with `socket` (the default)",
      OPTION_TEXT(bot_options, to)},
     {"events", "LIST",
      "Send only these events, named as in the app's manifest, such as app_mention,message.im "
      "(default: all)",
      OPTION_CUSTOM(bot_options, events, events_set)},
-    {"app", "BOT", "Change this existing Slack app, and keep its bot and secrets",
+    {"app", "BOT",
+     "Change this existing Slack app, and keep its bot, its secrets and the options that are not "
+     "given",
      OPTION_NONEMPTY(bot_options, app)},
     PAGE_URL_OPTION(bot_options),
     {0},
@@ -43,11 +46,13 @@ static int store_server(const struct cli *cli, const struct bot_setup *setup, st
     struct action_server server;
     int err = action_server_read(task, setup->bot.id, &server);
     if (err != 0) return err;
-    server.url =
-        options->to[0] != '\0' ? slice_str(options->to) : db_name(task, SOCKET_URL, setup->bot.id);
+    bool to_socket = strcmp(options->to, "socket") == 0;
+    if (options->to[0] != '\0') server.url = slice_str(options->to);
+    if (to_socket || server.url.len == 0) server.url = db_name(task, SOCKET_URL, setup->bot.id);
     server.key = slice_str(setup->secret);
     server.site = slice_str(setup->page);
-    server.events = options->events != 0 ? options->events : (1u << APP_EVENTS) - 1;
+    if (options->events != 0) server.events = options->events;
+    if (server.events == 0) server.events = (1u << APP_EVENTS) - 1;
     if (server.events_since_ms == 0) server.events_since_ms = client_time_ms(task->client);
     action_server_put(txn, setup->bot.id, &server);
     /* The app would get the events of those channels twice. */
@@ -61,8 +66,9 @@ static int run(struct cli *cli)
     bool web = starts_with(options->to, "https://") || starts_with(options->to, "http://");
     if ((cli->words[0] == NULL) == (options->app[0] == '\0'))
         return cli_fail(EXIT_USAGE, "give either the NAME of a new app, or --app BOT");
-    if (options->to[0] != '\0' && (!web || strlen(options->to) > RELAY_URL_BYTES_MAX))
-        return cli_fail(EXIT_USAGE, "--to must be the app's http:// or https:// URL");
+    if (options->to[0] != '\0' && strcmp(options->to, "socket") != 0 &&
+        (!web || strlen(options->to) > RELAY_URL_BYTES_MAX))
+        return cli_fail(EXIT_USAGE, "--to must be the app's http:// or https:// URL, or `socket`");
     if (options->app[0] != '\0') setup.action = "bot.actions";
     int rv = page_url(cli, options->url, setup.page);
     if (rv == 0) rv = bot_setup_begin(cli, &setup);
@@ -70,7 +76,7 @@ static int run(struct cli *cli)
         rv = cli_fail(EXIT_FAILED,
                       "the cluster's upgrade is not finished; see `parley cluster upgrade`");
     if (rv == 0) rv = bot_setup_finish(cli, &setup);
-    return rv != 0 ? rv : bot_print_slack_app(&setup, options->to[0] == '\0');
+    return rv != 0 ? rv : bot_print_slack_app(&setup, !web);
 }
 
 const struct command COMMAND_APP_ADD = {

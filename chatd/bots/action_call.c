@@ -103,7 +103,10 @@ static json_t *slack_action(struct task *task, const struct clicked *clicked, co
         json_object_set_new(action, "selected_option", slack_option(action, clicked->choice));
         json_object_del(action, "options");
         json_object_del(action, "option_groups");
-    } else if (json_object_get(action, "text") == NULL) {
+    } else if (json_object_get(action, "text") == NULL ||
+               !slice_equal(json_member_slice(action, "value"),
+                            json_member_slice(clicked->action, "value"))) {
+        /* The bot used Parley's format, or gave several buttons the same id. */
         json_object_set_new(action, "text", plain_text(clicked->action));
         json_object_set(action, "value", json_object_get(clicked->action, "value"));
     }
@@ -128,11 +131,24 @@ static json_t *slack_state(struct task *task, const struct clicked *clicked, con
     return json_pack("{s:o}", "values", values);
 }
 
+/* The root of the message's thread may be from before the bot joined. */
+static seq_t first_visible(struct rpc *rpc, const struct clicked *clicked)
+{
+    struct task *task = rpc->task;
+    if (seq_in(clicked, "th") == 0) return 0;
+    json_t *fields = slack_own(task, json_pack("{s:o}", "c", slack_string(clicked->chat)));
+    struct reply chat =
+        rpc_call(task, rpc->worker, clicked->bot, "chat.get", slack_dump(task, fields));
+    return chat.status == 200 ? (seq_t)slack_integer(slack_parse(task, chat.body), "first")
+                              : seq_in(clicked, "th") + 1;
+}
+
 static int slack_click(struct rpc *rpc, const struct clicked *clicked,
                        const struct action_server *server, json_t **out)
 {
     struct task *task = rpc->task;
-    const struct slack_view view = {task, clicked->chat, clicked->bot, .site = server->site};
+    const struct slack_view view = {task, clicked->chat, clicked->bot, first_visible(rpc, clicked),
+                                    server->site};
     bool is_private = clicked->private_id.len > 0;
     char token[SECRET_HASH_BYTES + 1];
     struct item_view title;

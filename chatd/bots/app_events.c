@@ -68,8 +68,12 @@ static void dequeue(struct app_chat *chat)
 static void head_changed(void *arg, const struct stream_head *head)
 {
     struct app_chat *chat = arg;
+    bool was_idle = chat->prev == NULL && chat->progress.failures_count == 0;
     chat->head = head->last;
     enqueue(chat);
+    /* The server may be refusing only one event of another chat. */
+    if (was_idle && chat->prev != NULL)
+        env_timer_stop(chat->app->all->worker->env, &chat->app->pause);
     app_step(chat->app);
 }
 
@@ -135,9 +139,10 @@ static void listing_changed(void *watch, const struct item_view *item)
 
 /* ---- one app ---- */
 
-static uint64_t pause_after(const struct app_page *page)
+/* The pause depends on the failures of the chat that is next. */
+static uint64_t pause_after(const struct app *app, const struct app_page *page)
 {
-    unsigned failures = page->progress->failures_count;
+    unsigned failures = app->due != NULL ? app->due->progress.failures_count : 0;
     if (failures == 0 || slice_starts(page->server.url, SOCKET_URL)) return RETRY_MS;
     uint64_t pause_ms = (uint64_t)RETRY_MS << (failures < 16 ? failures - 1 : 16);
     return pause_ms < RETRY_MS_MAX ? pause_ms : RETRY_MS_MAX;
@@ -164,7 +169,7 @@ static void serve_first(struct task *task, void *arg)
     }
     app->busy = false;
     if (err != 0 && chat != NULL && app->active)
-        env_timer_start(task->env, &app->pause, pause_after(&page));
+        env_timer_start(task->env, &app->pause, pause_after(app, &page));
     /* A timer keeps the stack flat, and lets this task end first. */
     else if (!app->all->stopped)
         env_timer_start(task->env, &app->pause, 0);

@@ -3,8 +3,8 @@
  *
  * The front-end to which an app is assigned follows the bot's list of chats, and their heads. It
  * reads new events with the bot's own permissions, and delivers one at a time, so each chat keeps
- * its order. The position in a chat is the bot's read receipt. Delivery is at least once. Thread:
- * the worker's. Bounds: one task and APP_CHATS_MAX subscriptions for each app. Tests:
+ * its order. The position in a chat is stored in the bot's stream. Delivery is at least once.
+ * Thread: the worker's. Bounds: one task and APP_CHATS_MAX subscriptions for each app. Tests:
  * web_slack_apps_test. */
 #ifndef CHATD_BOTS_APP_EVENTS_H_
 #define CHATD_BOTS_APP_EVENTS_H_

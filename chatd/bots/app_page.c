@@ -1,10 +1,9 @@
 /* chatd/bots/app_page.c -- see app_page.h. */
 #include "chatd/bots/app_page.h"
 
-#include <stdlib.h>
-
 #include "chatd/bots/app_call.h"
 #include "chatd/bots/slack_event.h"
+#include "chatd/db/bot_channel.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/pack.h"
 
@@ -40,14 +39,27 @@ static bool subscribes(const struct app_page *page, enum app_event kind)
     return (page->server.events >> kind & 1) != 0;
 }
 
+static int64_t news_since_ms(const struct app_page *page)
+{
+    int64_t stale_ms = client_time_ms(page->task->client) - SOCKET_AGE_MS_MAX;
+    bool expires = slice_starts(page->server.url, SOCKET_URL);
+    return expires && stale_ms > page->server.events_since_ms ? stale_ms
+                                                              : page->server.events_since_ms;
+}
+
 /* An import can append old messages to an active chat. They have an `at`. */
 static bool is_news(const struct app_page *page, const json_t *event)
 {
-    int64_t time_ms = slack_integer(event, "ts");
-    bool is_stale = slice_starts(page->server.url, SOCKET_URL) &&
-                    time_ms < client_time_ms(page->task->client) - SOCKET_AGE_MS_MAX;
-    return time_ms >= page->server.events_since_ms && !is_stale &&
+    return slack_integer(event, "ts") >= news_since_ms(page) &&
            json_object_get(event, "at") == NULL;
+}
+
+/* Bolt for Python returns this 404 for an event that matches none of its listeners. */
+static bool is_taken(struct task *task, const struct outgoing_request *request)
+{
+    if (request->status != 404) return request->status >= 200 && request->status < 300;
+    const json_t *answer = slack_parse(task, buf_bytes(&request->answer));
+    return json_is_text(json_object_get(answer, "error"), "unhandled request");
 }
 
 static int post(const struct app_page *page, const struct slack_delivery *delivery,
@@ -62,7 +74,7 @@ static int post(const struct app_page *page, const struct slack_delivery *delive
     struct outgoing_request request = app_request(page->task, page->worker, &call);
     err = app_fetch(page->task, page->worker, &request);
     if (err == ERR_TOO_BIG) page->worker->stats.dropped[DROPPED_WEBHOOK]++;
-    if (err == ERR_TOO_BIG || (err == 0 && request.status >= 200 && request.status < 300)) {
+    if (err == ERR_TOO_BIG || (err == 0 && is_taken(page->task, &request))) {
         progress->failures_count = 0;
         return 0;
     }
@@ -94,21 +106,40 @@ static int deliver_event(const struct app_page *page, struct slack_delivery deli
     return post(page, &delivery, event);
 }
 
-static void mark_done(struct internal_request *request, const struct reply *reply)
+static struct slice position_key(const struct app_page *page)
 {
-    (void)reply;
-    free(request);
+    return db_name(page->task, USER_APP_POSITION, page->chat);
 }
 
-/* Receipts are batched, so this does not wait. If it fails, the next one makes up for it. */
+/* If this fails, the next page makes up for it. */
 static void store_position(const struct app_page *page)
 {
-    struct internal_request *request = mem_zero(sizeof(*request));
-    json_t *fields = json_pack("{s:o, s:I}", "c", slack_string(page->chat), "read",
-                               (json_int_t)page->progress->done);
-    request->done = mark_done;
-    internal_request_run(page->worker, request, page->bot, "mark",
-                         slack_dump(page->task, slack_own(page->task, fields)));
+    struct db_txn *txn = db_txn(page->task, db_name(page->task, USER_STREAM, page->bot));
+    struct buf *value = task_buf(page->task);
+    buf_varint(value, page->progress->done);
+    db_set(txn, position_key(page), buf_bytes(value));
+    (void)!db_commit(txn);
+}
+
+static int load_position(const struct app_page *page)
+{
+    struct app_progress *progress = page->progress;
+    struct item_view stored;
+    json_t *news;
+    int err = db_get(page->task, db_name(page->task, USER_STREAM, page->bot), position_key(page),
+                     &stored);
+    if (err != 0) return err;
+    struct reader value = reader_of(stored.value);
+    seq_t done = stored.version != 0 ? read_varint(&value) : 0;
+    if (progress->done < done) progress->done = done;
+    if (progress->done + PAGE_EVENTS >= page->head) return 0;
+    /* The bot may have been in the chat for years before it became an app. */
+    err = ask(page, "hist",
+              json_pack("{s:I, s:i}", "at", (json_int_t)news_since_ms(page), "limit", 1), &news);
+    seq_t first = (seq_t)slack_integer(json_array_get(json_object_get(news, "ev"), 0), "s");
+    done = first != 0 ? first - 1 : page->head;
+    if (err == 0 && progress->done < done) progress->done = done;
+    return err;
 }
 
 static int deliver_events(const struct app_page *page, const json_t *chat, const json_t *history)
@@ -141,10 +172,11 @@ static int deliver_events(const struct app_page *page, const json_t *chat, const
 int app_page_deliver(const struct app_page *page)
 {
     struct app_progress *progress = page->progress;
-    json_t *chat, *history;
-    int err = ask(page, "chat.get", json_object(), &chat);
-    seq_t read = (seq_t)slack_integer(chat, "read"), first = (seq_t)slack_integer(chat, "first");
-    if (progress->done < read) progress->done = read;
+    json_t *chat = NULL, *history;
+    int err = progress->loaded ? 0 : load_position(page);
+    progress->loaded = err == 0 && *page->active;
+    if (err == 0 && progress->done < page->head) err = ask(page, "chat.get", json_object(), &chat);
+    seq_t first = (seq_t)slack_integer(chat, "first");
     if (progress->done + 1 < first) progress->done = first - 1;
     seq_t before = progress->done;
     if (err == 0 && before >= page->head) return 0;

@@ -7,12 +7,13 @@
 
 struct worker;
 
-/* How far an app is in a chat. To start at the bot's read receipt, zero it. */
+/* How far an app is in a chat. To start at the stored position, zero it. */
 struct app_progress {
     seq_t done;
     seq_t mention_due;       /* This message was delivered, but its `app_mention` was not. */
     unsigned failures_count; /* Of the attempts to deliver the next event. */
     int last_status;
+    bool loaded;
 };
 
 struct app_page {

@@ -21,7 +21,11 @@ static bool channel_name(const struct app_reply *reply, struct slice chat, struc
     json_t *fields = json_pack("{s:o, s:b}", "c", slack_string(chat), "preview", true);
     struct reply found = rpc_call(task, reply->rpc->worker, reply->bot, "chat.get",
                                   slack_dump(task, slack_own(task, fields)));
-    buf_append(name, json_member_slice(slack_parse(task, found.body), "title"));
+    const json_t *about = slack_parse(task, found.body);
+    /* The readers may not be in a private channel that the bot is in. */
+    if (slice_equal(chat, reply->chat) ||
+        json_is_text(json_object_get(json_object_get(about, "settings"), "join"), "open"))
+        buf_append(name, json_member_slice(about, "title"));
     return name->len > 0;
 }
 
@@ -145,6 +149,20 @@ static void identify_private(const struct app_reply *reply, json_t *body)
         slack_set(body, "id", private_id_make(reply->rpc->task));
 }
 
+/* During an upgrade, a front-end of version 0.5 may get the click, and it needs these fields. */
+static void name_elements(struct task *task, const struct slack_message *message)
+{
+    for (size_t i = 0; i < json_array_size(message->controls.actions); i++) {
+        json_t *action = json_array_get(message->controls.actions, i);
+        json_t *element =
+            slack_own(task, controls_find(message->form, json_member_slice(action, "id")));
+        json_object_set_new(action, "slack",
+                            json_pack("{s:s, s:s, s:s}", "type", json_member_text(element, "type"),
+                                      "block_id", json_member_text(element, "block_id"),
+                                      "action_id", json_member_text(element, "action_id")));
+    }
+}
+
 /* Set reply->body, and return whether it fits into a message. */
 static bool make_body(struct app_reply *reply)
 {
@@ -153,6 +171,7 @@ static bool make_body(struct app_reply *reply)
     bool has_actions = message->controls.actions != NULL, fits = true;
     reply->body = text_body(task, buf_bytes(&message->text));
     if (message->name.len > 0) slack_set(reply->body, "as", buf_bytes(&message->name));
+    if (client_level(task->client) < LEVEL_SLACK_APPS) name_elements(task, message);
     json_object_set(reply->body, "actions", message->controls.actions);
     if (has_actions || !is_private(reply))
         fits = slack_form_store(reply->body, message->form,

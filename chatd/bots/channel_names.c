@@ -72,7 +72,10 @@ static int read_binding(struct task *task, struct slice bot, struct slice name, 
     if (err != 0 || binding.version == 0) return err != 0 ? err : ERR_NOT_FOUND;
     *chat = binding.value;
     err = db_get(task, *chat, db_name(task, CHAT_MEMBER, bot), &member);
-    return err == 0 && member.version == 0 ? ERR_PERM : err;
+    if (err != 0 || member.version == 0) return err != 0 ? err : ERR_PERM;
+    struct group_state state;
+    err = group_state_read(task, *chat, &state);
+    return err == 0 && state.archived ? ERR_PERM : err;
 }
 
 int channel_name_resolve(struct task *task, struct slice bot, struct slice name, struct slice *chat)

@@ -133,13 +133,17 @@ static int find_choices(struct rpc *rpc, struct clicked *clicked)
 /* The same user, key and target always give the same id. */
 static struct slice click_id(struct rpc *rpc)
 {
-    static const char *const PARTS[] = {"key", "c", "action", "value", "ticket", "state"};
+    static const char *const PARTS[] = {"key", "c", "action", "value"};
+    static const char *const OPTIONAL_PARTS[] = {"ticket", "state"};
     struct buf *all = task_buf(rpc->task);
     char hash[SECRET_HASH_BYTES + 1];
     buf_slice(all, rpc->user);
     buf_u64(all, (uint64_t)arg_number(rpc->args, "s"));
     for (size_t i = 0; i < ARRAY_COUNT(PARTS); i++)
         buf_slice(all, arg_text(rpc->args, PARTS[i]));
+    for (size_t i = 0; i < ARRAY_COUNT(OPTIONAL_PARTS); i++)
+        if (arg_given(rpc->args, OPTIONAL_PARTS[i]))
+            buf_slice(all, arg_text(rpc->args, OPTIONAL_PARTS[i]));
     secret_hash(buf_bytes(all), hash);
     return task_copy(rpc->task, slice_str(hash));
 }

@@ -86,6 +86,18 @@ static struct slice request_body(struct rpc *rpc)
 }
 
 /* A command without a URL belongs to an app that has one server for everything. */
+/* An app that echoes the text must not notify everybody for a user who may not. */
+static struct slice without_broadcasts(struct task *task, struct slice text)
+{
+    struct buf *out = task_buf(task);
+    for (size_t at = 0; at < text.len; at++) {
+        struct slice rest = slice_from(text, at);
+        buf_append(out,
+                   slice_starts(rest, "<!") ? slice_str("&lt;") : (struct slice){rest.data, 1});
+    }
+    return buf_bytes(out);
+}
+
 static int slack_request(struct rpc *rpc, const struct slash_command *command,
                          struct slice private_id, struct outgoing_request *out)
 {
@@ -115,7 +127,7 @@ static int slack_request(struct rpc *rpc, const struct slash_command *command,
     /* Apps use this field for authorization, and a display name could be spoofed. */
     slack_set(payload, "user_name", rpc->user);
     slack_set(payload, "command", db_name(task, "/", invocation.name));
-    slack_set(payload, "text", arg_text(rpc->args, "text"));
+    slack_set(payload, "text", without_broadcasts(task, arg_text(rpc->args, "text")));
     slack_set(payload, "api_app_id", command->bot);
     slack_set(payload, "response_url", db_name(task, task_copy(task, server.site).data, path));
     *out = app_request(task, rpc->worker,
@@ -170,7 +182,6 @@ static int op_command(struct rpc *rpc)
     json_t *private_body = NULL;
     struct app_reply answer = {.rpc = rpc,
                                .chat = arg_text(rpc->args, "c"),
-                               .mentions = true,
                                .user = rpc->user,
                                .private_id = private_id_make(rpc->task),
                                .private_body = &private_body};
@@ -180,6 +191,10 @@ static int op_command(struct rpc *rpc)
     if (err != 0) return err;
     answer.bot = command.bot;
     answer.joins_private = is_slack_key(command.key);
+    /* Parley's format passes the text as it is, and the server may echo it. */
+    struct slice typed = arg_text(rpc->args, "text");
+    answer.mentions = is_slack_key(command.key) || typed.len == 0 ||
+                      memmem(typed.data, typed.len, "<!", 2) == NULL;
     err = call_server(rpc, &command, &answer);
     if (err != 0) return err;
     if (app_reply_deliver(&answer).status != 200)

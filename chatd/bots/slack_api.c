@@ -153,7 +153,7 @@ static bool open_connection(struct api_call *call)
     if (action_server_read(call->task, call->bot, &server) != 0) return api_unavailable(call);
     if (!slice_starts(server.url, SOCKET_URL))
         return api_fail(call, "not_allowed_token_type",
-                        "this bot does not use Socket Mode: run `parley app add` without --to");
+                        "this bot does not use Socket Mode: see `parley app add --to socket`");
     if (socket_ticket(call->task, call->bot, call->mark, &path) != 0) return api_unavailable(call);
     slack_set(call->result, "url",
               task_format(call->task, "ws%s%s", (const char *)call->site.data + strlen("http"),

@@ -51,7 +51,7 @@ static bool read_content(struct api_call *call, struct app_reply *reply, json_t 
 /* The message is stored, so an error in reading its details must not fail the call. */
 static bool describe(struct api_call *call, const struct app_reply *reply, const json_t *event)
 {
-    const struct slack_view view = {call->task, reply->chat, call->bot, .site = call->site};
+    const struct slack_view view = {call->task, reply->chat, call->bot, call->visible, call->site};
     json_t *message;
     (void)!slack_object(&view, event, &message);
     slack_set(call->result, "channel", reply->chat);
@@ -103,11 +103,13 @@ static bool update_once(struct api_call *call, struct app_reply *reply)
     slack_form_inherit(content, slack_current_body(event));
     if (!read_content(call, reply, content, false)) return false;
     struct reply sent = app_reply_deliver(reply);
-    if (sent.status == 409) {
+    if (sent.status == 409 &&
+        json_is_text(json_object_get(slack_parse(call->task, sent.body), "t"), "EDITED")) {
         call->last_status = 409;
         return api_fail(call, "message_not_found", NULL);
     }
     json_t *edit = api_accept(call, sent, "cant_update_message");
+    call->last_status = 0;
     if (edit == NULL) return false;
     json_object_set(edit, "b", reply->body);
     json_object_set(event, "e", edit);

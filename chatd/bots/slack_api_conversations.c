@@ -212,12 +212,16 @@ static bool read_bound(struct api_call *call, struct slice chat, const char *nam
     return call->last_status == 422 || call->last_status == 410;
 }
 
+/* A stored form can be far larger than its compressed message, so a page has its own limit. */
+enum { PAGE_BYTES = 512 * 1024 };
+
 struct message_page {
     json_t *fields; /* For `hist`. */
     struct slice chat;
     struct bound oldest, latest;
     json_int_t from; /* From the cursor, or 0. */
     bool reached_oldest;
+    json_t *rest; /* The seq at which the next page starts, if this one ended early. */
 };
 
 static bool begin_page(struct api_call *call, struct message_page *page)
@@ -256,8 +260,12 @@ static const json_t *read_page(struct api_call *call, struct message_page *page,
     int margin = api_flag(call, "inclusive") ? 0 : 1;
     json_t *messages = json_array(), *message;
     json_object_set_new(call->result, "messages", messages);
-    for (size_t i = 0; i < json_array_size(events); i++) {
-        const json_t *event = json_array_get(events, i);
+    for (size_t i = 0, count = json_array_size(events), bytes = 0; i < count; i++) {
+        const json_t *event = json_array_get(events, newest_first ? count - 1 - i : i);
+        if (bytes > PAGE_BYTES) {
+            page->rest = json_object_get(event, "s");
+            break;
+        }
         bool is_root = slack_integer(event, "s") == slack_integer(page->fields, "th");
         bool too_old = compare(event, page->oldest) < margin;
         bool too_new = page->latest.time_ms != 0 && compare(event, page->latest) > -margin;
@@ -269,7 +277,8 @@ static const json_t *read_page(struct api_call *call, struct message_page *page,
             (void)api_unavailable(call);
             return NULL;
         }
-        json_array_insert(messages, newest_first ? 0 : json_array_size(messages), message);
+        json_array_append(messages, message);
+        bytes += json_dumpb(message, NULL, 0, JSON_COMPACT);
     }
     return history;
 }
@@ -298,8 +307,8 @@ static bool channel_history(struct api_call *call)
                     (slack_integer(event, "s") > 1 && compare(event, page.latest) > 0);
     }
     json_object_set(page.fields, "back", json_true());
-    const json_t *history = read_page(call, &page, true),
-                 *previous = json_object_get(history, "prev");
+    const json_t *history = read_page(call, &page, true);
+    const json_t *previous = page.rest != NULL ? page.rest : json_object_get(history, "prev");
     return history != NULL && end_page(call, previous != NULL && !page.reached_oldest, previous);
 }
 
@@ -313,6 +322,7 @@ static bool thread_replies(struct api_call *call)
     json_t *root = json_object_get(named, "th");
     json_object_set(page.fields, "th", root != NULL ? root : json_object_get(named, "s"));
     const json_t *history = read_page(call, &page, false);
+    if (history != NULL && page.rest != NULL) return end_page(call, true, page.rest);
     return history != NULL &&
            end_page(call, slack_flag(history, "more"), json_object_get(history, "next"));
 }

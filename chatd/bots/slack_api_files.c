@@ -1,7 +1,7 @@
 /* chatd/bots/slack_api_files.c -- the methods that upload files; see slack_api.h.
  *
- *     files.getUploadURLExternal -> POST the bytes (chatd/files/http.c) ->
- * files.completeUploadExternal
+ *     files.getUploadURLExternal -> POST the bytes (chatd/files/http.c)
+ *         -> files.completeUploadExternal
  *
  * An app names the channel only in the last step, so until then the file belongs to the bot's chat
  * with itself. */

@@ -29,9 +29,10 @@ bool api_find_chat(struct api_call *call, struct slice name, struct slice *chat)
         err = channel_name_resolve(call->task, call->bot, name, chat);
     if (err == ERR_NOT_FOUND) return api_fail(call, "channel_not_found", NULL);
     if (err == ERR_PERM)
-        return api_fail(call, "channel_not_found",
-                        "the bot is no longer in the channel that it knows by this name; an "
-                        "operator can run `parley bot bind`");
+        return api_fail(
+            call, "channel_not_found",
+            "the channel that the bot knows by this name is archived, or no longer has the bot; an "
+            "operator can run `parley bot bind`");
     if (err == ERR_EXISTS) return api_fail(call, "ambiguous_channel", NULL);
     if (err == ERR_TOO_BIG) return api_fail(call, "too_many_channels", NULL);
     return err == 0 || api_unavailable(call);
@@ -52,6 +53,7 @@ json_t *api_find_message(struct api_call *call, struct slice chat, struct slice 
                               "to", seq, "fold", true, "replies", true),
                     missing);
         if (page == NULL) return NULL;
+        call->visible = (seq_t)slack_integer(page, "first");
         event = json_array_get(json_object_get(page, "ev"), 0);
         call->last_status = slack_integer(event, "s") == seq ? 422 : 410;
     }
@@ -69,6 +71,7 @@ bool api_find_thread(struct api_call *call, struct slice chat, seq_t *root)
     if (ts.len == 0) return true;
     const json_t *message = api_find_message(call, chat, ts, "invalid_thread_ts");
     if (slack_integer(message, "th") != 0) *root = (seq_t)slack_integer(message, "th");
+    if (message == NULL) call->visible = *root + 1;
     /* A thread outlives an expired root, so `send` decides then. */
     return message != NULL || call->last_status == 410;
 }

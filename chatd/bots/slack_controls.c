@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "chatd/bots/slack_json.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/secret.h"
 #include "chatd/slack/convert.h"
@@ -11,7 +12,8 @@ enum { LABEL_BYTES_MAX = 1200, ID_PART_BYTES_MAX = 255 };
 
 struct extraction {
     struct slack_controls *controls;
-    unsigned blocks_count, lines_count;
+    unsigned ids_count, lines_count;
+    struct buf original; /* The form as JSON, before any id was added. */
 };
 
 static bool is_type(const json_t *object, const char *type)
@@ -56,13 +58,17 @@ static void add_options(struct slack_controls *controls, const json_t *menu, jso
     }
 }
 
-/* Like Slack, make up an id if the app gave none. */
-static const char *ensure_id(struct slack_controls *controls, json_t *object, const char *key,
-                             size_t number)
+/* Like Slack, make up an id if the app gave none. An update may still have earlier such ids. */
+static const char *ensure_id(struct extraction *x, json_t *object, const char *key)
 {
-    if (json_member_slice(object, key).len == 0)
-        json_object_set_new(object, key, json_sprintf("auto%zu", number));
-    controls->too_large |= json_member_slice(object, key).len > ID_PART_BYTES_MAX;
+    while (json_member_slice(object, key).len == 0) {
+        char id[32];
+        size_t len = (size_t)snprintf(id, sizeof(id), "_id\":\"auto%u\"", ++x->ids_count);
+        x->controls->too_large |= x->ids_count > 4 * ACTIONS_MAX;
+        if (x->controls->too_large || memmem(x->original.data, x->original.len, id, len) == NULL)
+            json_object_set_new(object, key, json_sprintf("auto%u", x->ids_count));
+    }
+    x->controls->too_large |= json_member_slice(object, key).len > ID_PART_BYTES_MAX;
     return json_member_text(object, key);
 }
 
@@ -80,8 +86,8 @@ static bool take_control(struct extraction *x, json_t *block, json_t *element)
     size_t i, count = json_array_size(controls->actions);
     controls->too_large |= count == ACTIONS_MAX;
     if (controls->too_large) return false;
-    const char *block_id = ensure_id(controls, block, "block_id", x->blocks_count);
-    const char *action_id = ensure_id(controls, element, "action_id", count);
+    const char *block_id = ensure_id(x, block, "block_id");
+    const char *action_id = ensure_id(x, element, "action_id");
     json_t *action = choice_of(controls, element, is_menu ? "placeholder" : "text");
     json_object_set_new(action, "id", json_sprintf("%s/%s", block_id, action_id));
     if (is_type(element, "static_select"))
@@ -128,7 +134,6 @@ static void split_block(struct extraction *x, json_t *block, json_t *out)
 {
     json_t *element, *copy = json_copy(block);
     size_t i, before = json_array_size(x->controls->actions);
-    x->blocks_count++;
     if (is_type(block, "input") || is_type(block, "context_actions") ||
         json_object_get(block, "actions") != NULL)
         note_unsupported(x->controls, json_member_text(block, "type"));
@@ -167,6 +172,7 @@ void controls_extract(json_t *form, json_t *message, struct slack_controls *cont
     secret_hash(slice_str(secret), hash);
     snprintf(controls->marker, sizeof(controls->marker), "x%.15s", hash);
     controls->actions = json_array();
+    out_tree(&x.original, form);
     split_blocks(&x, form, message);
     json_array_foreach(json_object_get(form, "attachments"), i, attachment)
     {
@@ -179,6 +185,7 @@ void controls_extract(json_t *form, json_t *message, struct slack_controls *cont
         json_array_append_new(attachments, copy);
     }
     json_object_set_new(message, "attachments", attachments);
+    buf_free(&x.original);
     if (json_array_size(controls->actions) == 0) controls_free(controls);
 }
 

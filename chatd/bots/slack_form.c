@@ -4,6 +4,7 @@
 #define ZLIB_CONST
 #include <zlib.h>
 
+#include "chatd/bots/payload.h"
 #include "chatd/bots/slack_json.h"
 #include "chatd/proto/base64.h"
 #include "chatd/slack/body.h"
@@ -77,7 +78,10 @@ static json_t *decompressed(const json_t *body, struct slice bytes)
     bool is_whole = inflate(&stream, Z_NO_FLUSH) == Z_NEED_DICT &&
                     inflateSetDictionary(&stream, dictionary.data, (uInt)dictionary.len) == Z_OK &&
                     inflate(&stream, Z_FINISH) == Z_STREAM_END;
-    json_t *form = is_whole ? json_loadb((char *)text.data, stream.total_out, 0, NULL) : NULL;
+    bool incomplete; /* A bot can store anything with `send`, so the limits for requests apply. */
+    struct slice json = {text.data, stream.total_out};
+    json_t *form =
+        is_whole ? payload_parse(json, slice_str("application/json"), &incomplete) : NULL;
     (void)inflateEnd(&stream);
     buf_free(&dictionary);
     buf_free(&text);

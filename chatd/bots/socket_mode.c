@@ -91,10 +91,13 @@ static void deliver(struct task *task, void *arg)
     struct app_socket *socket = job->socket;
     if (!is_permitted(task, socket)) return;
     socket->open_calls[socket->calls_count++ % OPEN_CALLS_MAX] = job->call;
-    const struct slice parts[] = {
-        task_format(task, "{\"envelope_id\":\"%llu\",", (unsigned long long)job->call),
-        slice_from(job->text, 1)};
+    struct slice type, id = task_format(task, "%llu", (unsigned long long)job->call);
+    const struct slice parts[] = {slice_str("{\"envelope_id\":\""), id, slice_str("\","),
+                                  slice_from(job->text, 1)};
     say(socket, parts, ARRAY_COUNT(parts));
+    /* Bolt for Python does not acknowledge an event that matches none of its listeners. */
+    bool is_event = scan_member(job->text, "type", &type) && slice_is(type, "\"events_api\"");
+    if (is_event && socket->conn != NULL) conn_ping(socket->conn, id);
 }
 
 static void signal_seen(void *arg, struct slice signal)
@@ -106,21 +109,29 @@ static void signal_seen(void *arg, struct slice signal)
     buf_free(&envelope);
 }
 
-static void frame(void *user, struct slice text)
+static void acknowledge(struct app_socket *socket, struct slice id, struct slice payload)
 {
-    struct app_socket *socket = user;
-    struct slice id, payload = slice_str("{}");
     uint64_t call;
-    if (!scan_member(text, "envelope_id", &id) || id.len < 2 ||
-        !slice_number((struct slice){(const char *)id.data + 1, id.len - 2}, &call) || call == 0)
-        return;
+    if (!slice_number(id, &call) || call == 0) return;
     for (unsigned i = 0; i < OPEN_CALLS_MAX; i++) {
         if (socket->open_calls[i] != call) continue;
         socket->open_calls[i] = 0;
-        if (!scan_member(text, "payload", &payload) || !slice_starts(payload, "{"))
-            payload = slice_str("{}");
         socket_relay_send(socket->worker->client, STREAM_OF(socket), call, call, payload);
     }
+}
+
+static void frame(void *socket, struct slice text)
+{
+    struct slice id, payload;
+    if (!scan_member(text, "envelope_id", &id) || id.len < 2) return;
+    if (!scan_member(text, "payload", &payload) || !slice_starts(payload, "{"))
+        payload = slice_str("{}");
+    acknowledge(socket, (struct slice){(const char *)id.data + 1, id.len - 2}, payload);
+}
+
+static void pong(void *socket, struct slice id)
+{
+    acknowledge(socket, id, slice_str("{}"));
 }
 
 /* ---- opening and closing ---- */
@@ -244,4 +255,4 @@ static void closed(void *user)
     release(socket);
 }
 
-const struct socket_handlers SOCKET_MODE_HANDLERS = {opened, frame, closed};
+const struct socket_handlers SOCKET_MODE_HANDLERS = {opened, frame, closed, pong};

@@ -287,8 +287,8 @@ static void look_up(struct task *task, struct send *send)
 
 /* ---- checks against the cached chat state ---- */
 
-/* Whether the server is sending for a webhook. A webhook's message contains mentions only if an
- * admin has allowed them, so the limit on mentioning everybody does not apply. */
+/* Whether the server is sending for a webhook or an app. An admin has set that up, so the limit
+ * on mentioning everybody does not apply. */
 static bool is_from_webhook(const struct send *send)
 {
     return id_is_bot(send_user(send)) &&

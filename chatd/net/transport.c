@@ -225,6 +225,16 @@ static void transport_free(struct transport *t)
     free(t);
 }
 
+void conn_ping(struct conn *conn, struct slice payload)
+{
+    uint8_t frame[2 + 125] = {0x89, (uint8_t)payload.len};
+    CHECK(payload.len <= sizeof(frame) - 2);
+    memcpy(frame + 2, payload.data, payload.len);
+    struct message *ping = message_raw((struct slice){frame, 2 + payload.len});
+    (void)!conn_send(conn, ping);
+    message_unref(ping);
+}
+
 void transport_sockets(struct transport *t, const struct socket_handlers *handlers)
 {
     t->socket_handlers = handlers;

@@ -17,7 +17,10 @@ struct socket_handlers {
     void *(*opened)(void *arg, struct conn *conn, struct slice ticket);
     void (*frame)(void *user, struct slice text);
     void (*closed)(void *user);
+    void (*pong)(void *user, struct slice payload);
 };
+/* Send a ping of at most 125 bytes. Its pong shows that the peer has read the earlier frames. */
+void conn_ping(struct conn *conn, struct slice payload);
 /* Accept such sockets from now on. `handlers` is borrowed. */
 void transport_sockets(struct transport *t, const struct socket_handlers *handlers);
 

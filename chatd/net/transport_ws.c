@@ -123,6 +123,8 @@ static int ws_callback(struct lws *wsi, enum lws_callback_reasons reason, void *
             return 0;
         case LWS_CALLBACK_RECEIVE_PONG:
             conn_heard(conn);
+            if (conn->framing.slack && conn_is_open(conn))
+                conn->t->socket_handlers->pong(conn->user, (struct slice){in, len});
             return 0;
         case LWS_CALLBACK_SERVER_WRITEABLE:
             conn->websocket->wants_write = false;

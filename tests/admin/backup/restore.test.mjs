@@ -20,6 +20,7 @@ const LIMIT = { timeout: 180000 };
 const PASSWORD = 'correct horse';
 
 const posted = []; // By the webhook.
+const appEvents = [];
 const said = {}; // Seqs.
 let cluster,
     mailbox,
@@ -86,6 +87,17 @@ async function populate() {
     hook = await dora.ask('hook.new', { c: group, name: 'Alerts' });
     const to = `http://127.0.0.1:${receiver.address().port}/`;
     await cluster.parley('webhook', 'add', 'Archive', '--chat', group, '--to', to);
+    await cluster.parley(
+        'app',
+        'add',
+        'Listener',
+        '--chat',
+        group,
+        '--to',
+        `${to}app`,
+        '--url',
+        cluster.origin(),
+    );
     const slack = ['--to', `${to}command`, '--format', 'slack', '--url', cluster.origin()];
     await cluster.parley('command', 'add', 'deploy', '--chat', group, ...slack);
     await anna.ask('command', { c: group, name: 'deploy' });
@@ -158,6 +170,7 @@ before(async () => {
     receiver = http.createServer(async (request, reply) => {
         const body = String(Buffer.concat(await request.toArray()));
         if (request.url === '/command') responseUrl = new URLSearchParams(body).get('response_url');
+        else if (request.url === '/app') appEvents.push(JSON.parse(body).event.text);
         else posted.push({ id: request.headers['webhook-id'], data: JSON.parse(body).data });
         reply.end();
     });
@@ -200,7 +213,7 @@ test('the revocations hold no message, and no login of an erased user', LIMIT, a
 
 test('front-ends serve nothing until an interrupted restore is finished', LIMIT, async () => {
     await cluster.replaceNodes(3);
-    posted.length = service.told.length = mailbox.mails.length = 0;
+    posted.length = appEvents.length = service.told.length = mailbox.mails.length = 0;
     cluster.spawn('chatd-1', [...mail, '--digest-after', '1']);
     const obstacle = cluster.path('logd-3/identity.new');
     await run('mkdir', [obstacle]);
@@ -285,12 +298,13 @@ test('a scheduled message is held back and its author is told', LIMIT, async () 
 });
 
 // Each tells of a chat in its order: an old message would come first.
-test('push, mail and webhooks begin with the first new message', LIMIT, async () => {
+test('push, mail, webhooks and apps begin with the first new message', LIMIT, async () => {
     const { s } = await anna.say(group, 'brand new');
     assert.equal((await service.next(() => true)).notice.text, 'brand new');
     const { id, data } = await until('the webhook', async () => posted[0]);
     assert.equal(data.b.text, 'brand new');
     assert.match(id, new RegExp(`-${s}-[0-9a-f]+$`), 'the old cluster has given this seq, too');
+    assert.equal(await until('the app', async () => appEvents[0]), 'brand new');
     const { text } = await nextMail();
     assert.match(text, /brand new/);
     assert.doesNotMatch(text, /stays|not told/);

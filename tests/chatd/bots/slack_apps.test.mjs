@@ -68,6 +68,8 @@ async function startApp() {
     app.command('/deploy', async ({ ack, command, respond }) => {
         const picker = { type: 'datepicker', action_id: 'day' };
         if (command.text === 'now') return ack(`Deploying for <@${command.user_id}>`);
+        if (command.text.endsWith('>'))
+            return ack({ response_type: 'in_channel', text: command.text });
         await ack();
         await respond({
             blocks: [section('Sure?', { accessory: command.text ? picker : button('sure') })],
@@ -131,7 +133,10 @@ test('the app gets the events of each chat that its bot joins, in order', async 
 
 test('an app that restarts gets what it has missed, and a URL works once', async () => {
     await app.stop();
-    await bob.say(ops, 'missed');
+    const { s: th } = await bob.say(ops, 'missed');
+    await post(); // What the app writes in the meantime does not count as reading.
+    await bob.say(ops, 'missed in a thread', { th });
+    await post();
     const { url } = await api.apps.connections.open();
     const used = new WebSocket(url);
     assert.equal(JSON.parse((await once(used, 'message'))[0].data).type, 'hello');
@@ -139,6 +144,7 @@ test('an app that restarts gets what it has missed, and a URL works once', async
     assert.equal((await once(new WebSocket(url), 'close'))[0].code, 4501);
     await startApp();
     await heard('missed');
+    await heard('missed in a thread');
 });
 
 test('a command is answered over the socket, and a private reply can have buttons', async () => {
@@ -155,6 +161,12 @@ test('a command is answered over the socket, and a private reply can have button
     );
     const run = (text) => bob.ask('command', { c: ops, name: 'deploy', text });
     assert.equal((await run('now')).text, 'Deploying for @Bob B');
+    await run('<!channel>'); // The app echoes it.
+    const [echo] = (await bob.ask('hist', { c: ops, back: true, limit: 1 })).ev;
+    assert.deepEqual(
+        [echo.u, echo.mentions, echo.b.text.endsWith('!channel>')],
+        [bot, undefined, true],
+    );
     await run('');
     const { id, ticket, actions } = await privately((b) => b.ticket);
     await bob.ask('action', { c: ops, ticket, action: actions[0].id, value: 'sure', key: 'k' });
@@ -359,6 +371,60 @@ test('a file is uploaded as a form or by itself, and shared once', async () => {
     assert.equal(await errorOf(share(right, 'bob')), 'file_not_found');
 });
 
+test('an app that acknowledges no event still gets the next ones', async (t) => {
+    const { SLACK_APP_TOKEN: token, ...printed } = await addApp('Silent', '--chat', ops);
+    const web = new bolt.webApi.WebClient(token, { slackApiUrl: printed.SLACK_API_URL });
+    const [socket, got] = [new WebSocket((await web.apps.connections.open()).url), []];
+    t.after(() => socket.close());
+    await once(socket, 'message');
+    socket.onmessage = ({ data }) => got.push(JSON.parse(data).payload.event.text);
+    for (const text of ['one', 'two', 'three']) await bob.say(ops, text);
+    await until('the last event', () => got.includes('three'));
+    assert.deepEqual(got, ['one', 'two', 'three']);
+});
+
+test('a click has the value of its own button, even if ids repeat', async () => {
+    const vote = (value) => ({ ...button(value), action_id: 'vote' });
+    const row = (value) => section(value, { accessory: vote(value) });
+    const { ts, message } = await post({
+        blocks: [row('old'), { type: 'actions', elements: [vote('yes'), vote('no')] }],
+    });
+    await api.chat.update({ channel: ops, ts, text: 'x', blocks: [row('new'), ...message.blocks] });
+    const { actions } = (await stored(ts)).b;
+    assert.equal(new Set(actions.map(({ id }) => id)).size, 3);
+    for (const { id, value } of actions) {
+        await bob.ask('action', { c: ops, s: seqOf(ts), action: id, value, key: randomUUID() });
+        await until(value, () => clicks.at(-1)?.actions[0].value === value);
+    }
+});
+
+test('an app reveals neither a private title nor a thread root that it may not read', async () => {
+    const secret = await group('Layoffs', { users: [], settings: { history: 'joined' } });
+    const root = await alice.say(secret, 'before the bot');
+    await alice.ask('chat.add', { c: secret, users: [bot] });
+    assert.doesNotMatch(
+        (await stored((await post({ text: `<#${secret}>` })).ts)).b.text,
+        /Layoffs/,
+    );
+    const reply = await post({ channel: secret, thread_ts: `1.${root.s}` }).catch(
+        ({ data }) => data,
+    );
+    assert.equal(reply.message?.parent_user_id, undefined);
+});
+
+test('pages of large messages are short, and have every message once', async () => {
+    const channel = await group('Large');
+    const metadata = { event_type: 'x', event_payload: { filler: 'x'.repeat(100_000) } };
+    const sent = [];
+    for (let n = 0; n < 8; n++) sent.push((await post({ channel, metadata })).ts);
+    const pages = await Array.fromAsync(api.paginate('conversations.history', { channel }));
+    assert.ok(pages[0].messages.length < sent.length);
+    assert.deepEqual(
+        pages.flatMap(({ messages }) => messages.map(({ ts }) => ts)),
+        sent.toReversed(),
+    );
+});
+
 test('an app with a server gets only the events that it wants, until it has taken them', async (t) => {
     const server = http.createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -382,12 +448,17 @@ test('an app with a server gets only the events that it wants, until it has take
     server.on('request', (request, response) =>
         ++requests === 1
             ? response.writeHead(503).end()
-            : receiver.requestListener(request, response),
+            : requests === 3
+              ? response.writeHead(404).end('{"error": "unhandled request"}') // As Bolt for Python does.
+              : receiver.requestListener(request, response),
     );
+    // The options that are not given stay as they are.
+    await cluster.parley('app', 'add', '--app', 'Helper', '--url', cluster.origin(2));
     const { user_id: id } = await helper.client.auth.test();
     await bob.say(ops, 'not for the helper');
     await bob.say(ops, '@Helper hi', { ment: [id] });
     await until('the mention', () => got.length === 1);
+    await bob.say(`d/bob/${id}`, 'without a listener');
     await bob.say(`d/bob/${id}`, 'help');
     await until('the direct message', () => got.length === 2);
     assert.deepEqual(got, [
