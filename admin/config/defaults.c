@@ -8,6 +8,7 @@
 #include "admin/cli/memory_file.h"
 #include "admin/config/local.h"
 #include "chatd/db/cluster.h"
+#include "chatd/net/egress.h"
 #include "log/base/bytes.h"
 #include "raft/s3/credentials.h"
 
@@ -79,23 +80,37 @@ static bool has_login(const struct cold_options *options)
     return exists;
 }
 
-/* Whether `no-proxy` covers the bucket's host. */
-static bool is_exempt(const json_t *settings, const char *url)
+/* Store copies of the items of a list setting in `out`, and return their number. */
+static size_t list_items(const json_t *settings, const char *name, char *out[], size_t count_max)
 {
-    const json_t *lines = json_object_get(settings, "no-proxy");
-    const char *start = strstr(url, "://");
-    struct outbound_proxy proxy = {0};
-    if (start == NULL || outbound_proxy_set_url(&proxy, first(settings, "outbound-proxy")) != 0)
-        return false;
+    const json_t *lines = json_object_get(settings, name);
+    size_t count = 0;
     for (size_t i = 0; i < json_array_size(lines); i++) {
         const char *rest = json_string_value(json_array_get(lines, i));
-        while (proxy.exceptions_count < OUTBOUND_EXCEPTIONS_MAX && *rest != '\0') {
+        while (count < count_max && *rest != '\0') {
             size_t len = strcspn(rest, ", \t");
-            if (len > 0)
-                proxy.exceptions[proxy.exceptions_count++] = mem_string((struct slice){rest, len});
+            if (len > 0) out[count++] = mem_string((struct slice){rest, len});
             rest += len + (rest[len] != '\0');
         }
     }
+    return count;
+}
+
+/* Returns false if no proxy is set. */
+static bool read_proxy(const json_t *settings, struct outbound_proxy *proxy)
+{
+    if (outbound_proxy_set_url(proxy, first(settings, "outbound-proxy")) != 0) return false;
+    proxy->exceptions_count =
+        list_items(settings, "no-proxy", proxy->exceptions, OUTBOUND_EXCEPTIONS_MAX);
+    return true;
+}
+
+/* Whether `no-proxy` covers the bucket's host. */
+static bool is_exempt(const json_t *settings, const char *url)
+{
+    const char *start = strstr(url, "://");
+    struct outbound_proxy proxy = {0};
+    if (start == NULL || !read_proxy(settings, &proxy)) return false;
     bool is_ipv6 = start[3] == '[';
     start += 3 + is_ipv6;
     char *host = mem_string((struct slice){start, strcspn(start, is_ipv6 ? "]" : ":/")});
@@ -123,6 +138,33 @@ void default_bucket(struct task *task, const char *daemon, struct cold_options *
     if (options->proxy[0] != '\0' || is_exempt(settings, url)) return;
     options->proxy = first(settings, "outbound-proxy");
     options->proxy_login = source_file(&source, first(settings, "outbound-proxy-login"));
+}
+
+static void free_proxy(void *proxy)
+{
+    outbound_proxy_free(proxy);
+}
+
+struct egress *default_user_egress(struct task *task)
+{
+    struct source source;
+    char *networks[EGRESS_NETWORKS_MAX];
+    struct egress *egress = task_alloc(task, sizeof(*egress));
+    struct outbound_proxy *proxy = task_alloc_with(task, sizeof(*proxy), free_proxy);
+    source_open(&source, task, "chatd");
+    size_t count = list_items(source.settings, "allow-user-network", networks, EGRESS_NETWORKS_MAX);
+    for (size_t i = 0; i < count; i++) {
+        egress->networks_count +=
+            network_parse(networks[i], &egress->networks[egress->networks_count]) == 0;
+        free(networks[i]);
+    }
+    if (!read_proxy(source.settings, proxy)) return egress;
+    const char *login = source_file(&source, first(source.settings, "outbound-proxy-login"));
+    if (login[0] != '\0' && outbound_proxy_read_login(proxy, login) != 0)
+        output_note("parley: outbound-proxy-login: " OUTBOUND_LOGIN_EXPECTED "\n");
+    proxy->resolves = strcmp(first(source.settings, "outbound-proxy-dns"), "proxy") == 0;
+    egress->proxy = proxy;
+    return egress;
 }
 
 struct default_signer default_signer(struct task *task)

@@ -15,6 +15,10 @@ MUST_CHECK bool default_origin(const struct cli *cli, char out[CLI_PATH_BYTES]);
  * another bucket, or if they need nothing more. */
 void default_bucket(struct task *task, const char *daemon, struct cold_options *options);
 
+struct egress;
+/* Return chatd's rules for URLs that any user can choose, with its outbound proxy. */
+struct egress *default_user_egress(struct task *task);
+
 struct default_signer {
     const char *path, *issuer, *audience; /* Each may be empty. */
 };

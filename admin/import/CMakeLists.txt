@@ -4,11 +4,13 @@ target_sources(parley PRIVATE
   archive.c
   chats.c
   csv.c
+  download.c
   email_columns.c
   emails.c
   emoji.c
   erased.c
   events.c
+  fields.c
   followers.c
   from_mattermost.c
   from_slack.c
@@ -17,6 +19,7 @@ target_sources(parley PRIVATE
   later/account_access.c
   later/chat_access.c
   later/usernames.c
+  links.c
   locate.c
   markup.c
   members.c
@@ -24,7 +27,9 @@ target_sources(parley PRIVATE
   original_times.c
   owners.c
   slack_messages.c
+  photos.c
   plan.c
+  preferences.c
   provided.c
   recognize.c
   replace.c
@@ -35,3 +40,5 @@ target_sources(parley PRIVATE
   zip.c)
 target_link_libraries(parley PRIVATE
   BZip2::BZip2 PkgConfig::ZLIB)
+# fields.c notes which fields of an archive are read.
+target_link_options(parley PRIVATE LINKER:--wrap=json_object_get)

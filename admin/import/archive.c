@@ -173,6 +173,7 @@ int archive_open(struct archive *archive)
 void archive_close(struct archive *archive)
 {
     if (archive->file != NULL) fclose(archive->file);
+    fields_close(&archive->fields);
     free(archive->lines);
     free(archive->bad_name);
 }
@@ -229,6 +230,30 @@ void archived_close(struct archived *entry)
     if (entry->zipped != NULL) zip_reader_destroy(entry->zipped);
 }
 
+bool archive_read_start(struct archive *archive, const char *path, size_t bytes_max,
+                        struct buf *out)
+{
+    uint8_t chunk[FILE_CHUNK_BYTES];
+    struct archived entry;
+    int64_t got = archived_open(archive, path, &entry) == 0 ? 1 : ERR_IO;
+    for (size_t left = bytes_max; got > 0 && left > 0; left -= (size_t)got) {
+        got = archived_read(&entry, chunk, left < sizeof(chunk) ? left : sizeof(chunk));
+        if (got > 0) buf_put(out, chunk, (size_t)got);
+    }
+    archived_close(&entry);
+    archive->damaged += got < 0;
+    return got >= 0;
+}
+
+const char *archive_why_missing(struct archive *archive, const char *path, const char *what)
+{
+    sqlite3_stmt *row = stage_query(archive->stage,
+                                    "SELECT ? || ' that were not downloaded (' || why || ')'"
+                                    " FROM downloads WHERE path = ? AND why IS NOT NULL",
+                                    "ss", what, path);
+    return stage_row(archive->stage, row) ? stage_text(row, 0) : NULL;
+}
+
 const char *archive_verify(struct archive *archive, const char *path)
 {
     uint8_t chunk[FILE_CHUNK_BYTES];
@@ -273,7 +298,8 @@ const char *archive_measure(struct archive *archive, const char *path, struct fi
         measure(archive, path);
         row = entry_find(archive, path);
     }
-    if (row == NULL) return "files that are not in the archive";
+    if (row == NULL)
+        return archive_why_missing(archive, path, "files") ?: "files that are not in the archive";
     if (sqlite3_column_int64(row, SIZE) < 0) return "files that are damaged or cannot be read";
     file->size = (uint64_t)sqlite3_column_int64(row, SIZE);
     memcpy(file->sha, sqlite3_column_blob(row, SHA), SHA_BYTES);

@@ -13,7 +13,7 @@
 #include <stdio.h>
 
 #include "admin/cli/output.h"
-#include "admin/import/stage.h"
+#include "admin/import/fields.h"
 #include "chatd/proto/charset.h"
 
 struct file;
@@ -27,7 +27,8 @@ struct archive {
     uint64_t damaged; /* The number of files and records that were skipped as unreadable. */
     uint64_t strays;  /* The number of messages that were skipped because they have no chat. */
     uint64_t others;  /* The number of further exports in the archive, which are not read. */
-    bool keep_public; /* The option --keep-public. */
+    struct fields fields;
+    bool keep_public;       /* The option --keep-public. */
     struct charset charset; /* The option --encoding, for file names that are not UTF-8. */
     char *bad_name;         /* Private. The first file name that could not be converted, or NULL. */
     FILE *file; /* Private. The open archive file, or NULL if the archive is a folder. */
@@ -59,6 +60,15 @@ MUST_CHECK int archived_open(struct archive *archive, const char *path, struct a
  * This can be used as a bytes_source. */
 int64_t archived_read(void *entry, uint8_t *out, size_t bytes_max);
 void archived_close(struct archived *entry);
+
+/* Append at most the first `bytes_max` bytes of a file to `out`. Returns false, and counts the
+ * archive as damaged, if they cannot be read. */
+bool archive_read_start(struct archive *archive, const char *path, size_t bytes_max,
+                        struct buf *out);
+
+/* If the download of a file has failed, return the reason for skipping it, which starts with the
+ * plural `what`. Otherwise return NULL. The result is valid until the next call. */
+const char *archive_why_missing(struct archive *archive, const char *path, const char *what);
 
 /* Print what is wrong with a file of the archive. Returns EXIT_FAILED. */
 int archive_fail(const struct archive *archive, const char *path, const char *why);

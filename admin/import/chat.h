@@ -58,6 +58,9 @@ struct slice chat_group_id(const struct imported_chat *chat, uint64_t generation
  * either import into that channel (which sets `exists` and `adopted`) or rename the chat. Returns
  * ERR_REJECTED if another import has just taken that channel. */
 MUST_CHECK int name_conflict_resolve(struct imported_chat *chat);
+/* Set chat->id to the channel that name_conflict_resolve would import into, if there is one. This
+ * writes nothing. */
+MUST_CHECK int name_conflict_predict(struct imported_chat *chat);
 
 /* ---- members.c ---- */
 
@@ -77,6 +80,8 @@ MUST_CHECK int members_compare(struct imported_chat *chat, const struct plan *pl
 /* Add the archive's members to the stored chat, except for those who left or were removed in
  * Parley. An outdated archive adds nobody. */
 MUST_CHECK int members_add(struct imported_chat *chat, struct plan *plan);
+/* Whether the user is a member for whom the chat appears only with this run. */
+bool members_is_new(struct imported_chat *chat, struct slice user);
 /* Count and report the members. Returns whether this run added any. */
 bool members_tally(struct imported_chat *chat, bool chat_skipped);
 /* Advance the user's delivery and read receipts in `txn`, if the user is a member. */
@@ -92,6 +97,11 @@ MUST_CHECK int members_list(struct imported_chat *chat);
 /* Append a membership event for these users to `txn`, with the operator as its author. */
 void members_event(struct db_txn *txn, enum event_kind kind, const struct list_entry users[],
                    unsigned count);
+
+/* ---- preferences.c ---- */
+
+/* Write the staged settings of the new members. Call this after members_add. */
+MUST_CHECK int preferences_write(struct imported_chat *chat);
 
 /* ---- later/chat_access.c ---- */
 

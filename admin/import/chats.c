@@ -11,9 +11,12 @@
  * a half-imported chat, or write to it.
  *
  * A later import adds what is missing to a complete chat while the chat is in use. It first narrows
- * access (later/chat_access.c), then repeats step 2, and then updates KEEP_TIMES. */
+ * access (later/chat_access.c), then repeats step 2, and then updates KEEP_TIMES.
+ *
+ * When all chats are written, the links to those that came later are replaced (links.h). */
 #include "admin/cli/sync.h"
 #include "admin/import/chat.h"
+#include "admin/import/links.h"
 #include "admin/import/report.h"
 #include "chatd/db/conflicts.h"
 #include "chatd/db/directory.h"
@@ -201,7 +204,9 @@ static int write_chat(struct imported_chat *chat, struct plan *plan)
     plan_report_missing(plan, chat->title);
     err = chat_access_narrow(chat, plan);
     if (err == 0) err = members_add(chat, plan);
+    if (err == 0 && !import->dry_run) err = preferences_write(chat);
     if (err == 0) err = write_events(plan);
+    if (err == 0 && import->has_links) links_note_chat(plan);
     if (err == 0 && !import->dry_run) err = followers_write(plan);
     if (err == 0 && !import->dry_run) err = finish_chat(chat, plan);
     if (err != 0) return err;
@@ -232,15 +237,21 @@ static int skip_encrypted(struct imported_chat *chat, struct plan *plan)
     return skip_chat(chat, plan, "chats that are end-to-end encrypted");
 }
 
+static struct plan plan_of(const struct imported_chat *chat)
+{
+    return (struct plan){.import = chat->import,
+                         .stage = chat->stage,
+                         .task = chat->task,
+                         .key = chat->key,
+                         .applied.kind = STAGED_PRIVATE,
+                         .times = task_buf(chat->task)};
+}
+
 static int import_chat(struct imported_chat *chat)
 {
     struct import *import = chat->import;
-    struct plan plan = {.import = import,
-                        .stage = chat->stage,
-                        .task = chat->task,
-                        .applied.kind = STAGED_PRIVATE,
-                        .times = task_buf(chat->task)};
-    import->progress.chat_events = plan_make(&plan, chat->key);
+    struct plan plan = plan_of(chat);
+    import->progress.chat_events = plan_make(&plan);
     if (chat->stage->err != 0) return chat->stage->err;
     if (!chat->titled && import->progress.chat_events == 0)
         return skip_chat(chat, &plan, "direct chats without messages");
@@ -265,6 +276,41 @@ static int import_chat(struct imported_chat *chat)
     return skip_chat(chat, &plan, "chats that exist already, with other messages");
 }
 
+static int relink_chat(struct imported_chat *chat)
+{
+    struct plan plan = plan_of(chat);
+    plan.relinking = plan.extends = true;
+    plan_clear(&plan);
+    if (!links_plan_edits(&plan) || chat->import->dry_run) return chat->stage->err;
+    struct roster roster;
+    int err = chat_locate(chat);
+    if (err == 0) err = roster_read(chat->task, chat->id, &roster);
+    if (err != 0 || roster.since != 0) return err;
+    if (!stage_row(chat->stage,
+                   stage_query(chat->stage, "SELECT 1 FROM chats WHERE key = ? AND id = ?", "sb",
+                               chat->key, chat->id)))
+        return ERR_DIVERGED;
+    plan.chat = chat->id;
+    plan.replaced_version = chat->replaced_version;
+    err = stored_sync(&plan);
+    if (err == 0) err = events_write(&plan);
+    if (err == 0) links_report_conflicts(&plan);
+    return err != 0 ? err : complete_late_events(chat, &plan);
+}
+
+static int relink_chats(struct import *import)
+{
+    const struct task_block *mark = task_mark(import->task);
+    int err = 0;
+    sqlite3_stmt *row = chats_select(&import->stage);
+    import->progress.chat_events = 0;
+    for (; err == 0 && stage_row(&import->stage, row); task_free_since(import->task, mark)) {
+        struct imported_chat chat = chat_of(import, row);
+        err = relink_chat(&chat);
+    }
+    return err;
+}
+
 /* Report as skipped any staged members whose chat is not in the archive. */
 static void skip_unlisted(struct stage *stage)
 {
@@ -281,7 +327,7 @@ static void skip_unlisted(struct stage *stage)
 int chats_write(struct import *import)
 {
     const struct task_block *mark = task_mark(import->task);
-    int err = 0;
+    int err = import->has_links ? links_locate_channels(import) : 0;
     sqlite3_stmt *row = chats_select(&import->stage);
     while (err == 0 && stage_row(&import->stage, row)) {
         struct imported_chat chat = chat_of(import, row);
@@ -291,6 +337,7 @@ int chats_write(struct import *import)
         import->progress.events += import->progress.chat_events;
         task_free_since(import->task, mark);
     }
+    if (err == 0 && import->has_links) err = relink_chats(import);
     if (err == 0) skip_unlisted(&import->stage);
     return err;
 }

@@ -1,6 +1,58 @@
-/* admin/import/emoji.c -- import the custom emoji whose images are in the archive. See import.h. */
-#include "admin/import/import.h"
+/* admin/import/emoji.c -- import the custom emoji. See import.h. */
+#include "admin/import/download.h"
 #include "chatd/db/custom_emoji.h"
+#include "chatd/proto/json.h"
+
+/* ---- Slack's list ---- */
+
+/* The list maps a name to a URL, or to "alias:" and another name. Aliases are staged last, so that
+ * they are the first to go if there are too many emoji. */
+static void stage_list(struct import *import, json_t *list)
+{
+    struct stage *stage = &import->stage;
+    stage_place(stage, EMOJI_LIST_PATH, 0);
+    for (int aliases = 0; aliases < 2; aliases++) {
+        const char *name;
+        json_t *value;
+        json_object_foreach(list, name, value)
+        {
+            char path[IMAGE_PATH_BYTES];
+            struct slice url = json_slice(value), target;
+            if (slice_after(url, "alias:", &target) != aliases) continue;
+            if (aliases) url = json_member_slice(list, target.data);
+            stage_emoji(stage, name, url.len > 0 ? stage_image(stage, url.data, NULL, path) : "");
+            import->tally[STAGED_OTHER].read++;
+        }
+    }
+}
+
+int emoji_read_slack(struct import *import)
+{
+    enum { LIST_BYTES_MAX = 16 << 20 };
+    struct archive *archive = &import->archive;
+    bool fetch = import->downloads && import->slack_token[0] != '\0';
+    if (fetch && import->dry_run) return 0;
+    int rv = fetch ? download_emoji_list(import) : 0;
+    if (rv != 0) return rv;
+    struct buf *text = task_buf(import->task);
+    const char *why = archive_why_missing(archive, EMOJI_LIST_PATH, "custom emoji");
+    if (why == NULL && archive_has(archive, EMOJI_LIST_PATH))
+        (void)archive_read_start(archive, EMOJI_LIST_PATH, LIST_BYTES_MAX, text);
+    json_t *response = json_loadb((const char *)text->data, text->len, 0, NULL);
+    if (json_is_true(json_object_get(response, "ok")))
+        stage_list(import, json_object_get(response, "emoji"));
+    else if (fetch)
+        rv = cli_fail(EXIT_FAILED,
+                      "nothing was imported, because Slack's emoji.list failed: %.300s. The token "
+                      "must be valid, and have the scopes emoji:read and files:read",
+                      why ?: json_member_text(response, "error"));
+    else
+        output_note("parley: Slack exports no custom emoji; add --slack-token-file to get them\n");
+    json_decref(response);
+    return rv;
+}
+
+/* ---- writing ---- */
 
 static int skip(struct import *import, const char *reason, const char *name)
 {
@@ -11,20 +63,13 @@ static int skip(struct import *import, const char *reason, const char *name)
 /* Returns NULL, or the reason for skipping the emoji. */
 static const char *read_image(struct import *import, const char *path, struct slice *image)
 {
-    if (!archive_has(&import->archive, path)) return SKIP_EMOJI;
-    uint8_t *bytes = task_alloc(import->task, CUSTOM_EMOJI_BYTES_MAX + 1);
-    struct archived entry;
-    size_t len = 0;
-    int64_t count = archived_open(&import->archive, path, &entry) == 0 ? 1 : ERR_IO;
-    while (count > 0 && len <= CUSTOM_EMOJI_BYTES_MAX) {
-        count = archived_read(&entry, bytes + len, CUSTOM_EMOJI_BYTES_MAX + 1 - len);
-        if (count > 0) len += (size_t)count;
-    }
-    archived_close(&entry);
-    *image = (struct slice){bytes, len};
-    import->archive.damaged += count < 0;
-    if (count < 0) return "custom emoji that are damaged or cannot be read";
-    if (len > CUSTOM_EMOJI_BYTES_MAX) return "custom emoji of more than 128 KiB";
+    struct buf *bytes = task_buf(import->task);
+    if (!archive_has(&import->archive, path))
+        return archive_why_missing(&import->archive, path, "custom emoji") ?: SKIP_EMOJI;
+    if (!archive_read_start(&import->archive, path, CUSTOM_EMOJI_BYTES_MAX + 1, bytes))
+        return "custom emoji that are damaged or cannot be read";
+    *image = buf_bytes(bytes);
+    if (image->len > CUSTOM_EMOJI_BYTES_MAX) return "custom emoji of more than 128 KiB";
     return custom_emoji_type(*image) ? NULL : "custom emoji that are not PNG, JPEG, GIF or WebP";
 }
 
@@ -67,7 +112,8 @@ int emoji_write(struct import *import)
     struct stage *stage = &import->stage;
     const struct tally *tally = &import->tally[STAGED_OTHER];
     struct store_query list;
-    sqlite3_stmt *row = stage_query(stage, "SELECT name, path, file, line FROM emoji", "");
+    sqlite3_stmt *row =
+        stage_query(stage, "SELECT name, path, file, line FROM emoji ORDER BY rowid", "");
     if (!stage_row(stage, row)) return 0;
     int err = custom_emoji_list(import->task, &list);
     const struct task_block *mark = task_mark(import->task);

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "admin/data/file_transfer.h"
-#include "admin/import/plan.h"
+#include "admin/import/links.h"
 #include "admin/import/report.h"
 #include "chatd/db/hold.h"
 #include "chatd/proto/json.h"
@@ -182,6 +182,15 @@ static void write_list(struct buf *out, const char *key, const struct buf *items
     out_array_end(out);
 }
 
+/* Add the text with its links replaced. An edit's row follows that of its message. */
+static void add_linked_text(struct plan *plan, sqlite3_stmt *event, struct event_draft *draft)
+{
+    int64_t left = links_replace(plan, sql_text(event, PLAN_TEXT), draft->text);
+    bool edit = sqlite3_column_int(event, PLAN_KIND) == EVENT_EDIT;
+    stage_do(plan->stage, "UPDATE plan SET links_left = ? WHERE n = ? AND kind = ?", "iii", left,
+             (int64_t)sqlite3_column_int64(event, PLAN_ROW) - edit, (int64_t)EVENT_MSG);
+}
+
 /* Build the payload of a message, an edit or a PLAN_LATE_FILE. */
 static int build_message(struct plan *plan, sqlite3_stmt *event, bool threaded,
                          struct event_draft *draft)
@@ -189,7 +198,12 @@ static int build_message(struct plan *plan, sqlite3_stmt *event, bool threaded,
     json_t *files = list_of(event, PLAN_FILES);
     struct buf *out = draft->payload;
     int kind = sqlite3_column_int(event, PLAN_KIND), err = 0;
-    if (kind != PLAN_LATE_FILE) buf_append(draft->text, sql_text(event, PLAN_TEXT));
+    int64_t edited_ms = sqlite3_column_int64(event, PLAN_EDITED);
+    bool linked = kind != PLAN_LATE_FILE && sql_text(event, PLAN_LINKS).len > 0;
+    if (linked)
+        add_linked_text(plan, event, draft);
+    else if (kind != PLAN_LATE_FILE)
+        buf_append(draft->text, sql_text(event, PLAN_TEXT));
     if (kind == EVENT_MSG) add_mentions(plan, event, threaded && !is_broadcast(event), draft);
     for (size_t i = 0; i < json_array_size(files) && err == 0; i++)
         if (kind != PLAN_LATE_FILE || i == (size_t)sqlite3_column_int(event, PLAN_FILE))
@@ -197,13 +211,18 @@ static int build_message(struct plan *plan, sqlite3_stmt *event, bool threaded,
     json_decref(files);
     out_object(out);
     body_write_text(out, buf_bytes(draft->text));
+    if (linked)
+        links_write_channels(plan->stage, buf_bytes(draft->text), stage_text(event, PLAN_LINKS),
+                             out);
+    /* The author has not edited the message, so clients should not say so. */
+    if (kind == EVENT_EDIT && edited_ms == 0) out_key_bool(out, "link_only", true);
     if (id_is_bot(sql_text(event, PLAN_USER)) && sql_text(event, PLAN_NAME).len > 0)
         out_key_string(out, "as", sql_text(event, PLAN_NAME));
     out_object_end(out);
     write_list(out, "ment", draft->ment);
     write_list(out, "media", draft->media);
-    if (kind == EVENT_EDIT)
-        out_key_uint(out, IMPORTED_EDITED, (uint64_t)sqlite3_column_int64(event, PLAN_EDITED));
+    if (kind == EVENT_EDIT && edited_ms != 0)
+        out_key_uint(out, IMPORTED_EDITED, (uint64_t)edited_ms);
     return err;
 }
 

@@ -25,7 +25,8 @@ struct mattermost {
     struct stage *stage;
     const char *path;
     bool versioned;
-    json_t *teams; /* The teams read so far, keyed by name. */
+    json_t *teams; /* Maps the name of each team read so far to its "title", and whether it is
+                      "open". */
 };
 
 static int fail(const struct mattermost *from, const char *why)
@@ -63,7 +64,9 @@ static int skip(struct mattermost *from, enum staged_type type, const char *reas
 
 static int import_team(struct mattermost *from, json_t *team)
 {
-    json_object_set(from->teams, json_member_text(team, "name"), team);
+    json_object_set_new(from->teams, json_member_text(team, "name"),
+                        json_pack("{s:s, s:O*}", "title", json_member_text(team, "display_name"),
+                                  "open", json_object_get(team, "allow_open_invite")));
     return skip(from, STAGED_OTHER, "teams (but not their channels)",
                 json_member_text(team, "display_name"));
 }
@@ -84,11 +87,11 @@ static int import_channel(struct mattermost *from, json_t *channel)
     if (!has_text(channel, "name"))
         return skip(from, STAGED_CHAT, SKIP_NAMELESS_CHATS, json_member_text(channel, name));
     bool several = json_object_size(from->teams) > 1;
-    snprintf(title, sizeof(title), "%s%s%s", several ? json_member_text(team, "display_name") : "",
+    snprintf(title, sizeof(title), "%s%s%s", several ? json_member_text(team, "title") : "",
              several ? ": " : "", json_member_text(channel, name));
     enum staged_kind kind =
         strcmp(json_member_text(channel, "type"), "O") == 0 ? STAGED_OPEN : STAGED_PRIVATE;
-    if (kind == STAGED_OPEN && several && !json_is_true(json_object_get(team, "allow_open_invite")))
+    if (kind == STAGED_OPEN && several && !json_is_true(json_object_get(team, "open")))
         kind = source_limited_channel(from->archive, title);
     stage_chat(
         from->stage,
@@ -97,6 +100,32 @@ static int import_channel(struct mattermost *from, json_t *channel)
     stage_topic(from->stage, key, json_member_text(channel, "header"),
                 json_member_text(channel, "purpose"));
     return 0;
+}
+
+/* Mattermost mutes a chat by marking it as unread only for mentions. */
+static void import_preferences(struct mattermost *from, const char *chat, const char *username,
+                               const json_t *member)
+{
+    static const char *const RULES[][2] = {
+        {"all", "all"}, {"mention", "mentions"}, {"none", "nothing"}};
+    const json_t *notify = json_object_get(member, "notify_props");
+    const char *rule = NULL;
+    for (size_t i = 0; i < ARRAY_COUNT(RULES); i++)
+        if (json_is_text(json_object_get(notify, "desktop"), RULES[i][0])) rule = RULES[i][1];
+    stage_preferences(from->stage, chat, username,
+                      json_is_true(json_object_get(member, "favorite")),
+                      json_is_text(json_object_get(notify, "mark_unread"), "mention"), rule);
+}
+
+/* Find a file in the archive and store its actual path in `found`. `listed_path` is the path in the
+ * export, which may or may not be relative to data/. */
+static void file_find(struct mattermost *from, const char *listed_path, struct buf *found)
+{
+    buf_str(found, "data/");
+    archive_path(listed_path, found);
+    if (archive_has(from->archive, (const char *)found->data)) return;
+    found->len = 0;
+    archive_path(listed_path, found);
 }
 
 static void import_memberships(struct mattermost *from, const char *username, const json_t *team)
@@ -109,6 +138,7 @@ static void import_memberships(struct mattermost *from, const char *username, co
         bool admin = strstr(json_member_text(channel, "roles"), "channel_admin") != NULL;
         (void)channel_key(key, json_member_text(team, "name"), json_member_text(channel, "name"));
         stage_member(from->stage, key, username, admin);
+        import_preferences(from, key, username, channel);
         if (!is_listed(from, key))
             stage_left_out(from->stage, "memberships of channels that the archive does not list",
                            key);
@@ -125,6 +155,9 @@ static int import_user(struct mattermost *from, json_t *user)
         return skip(from, STAGED_USER, SKIP_NAMELESS_USERS, json_member_text(user, "email"));
     snprintf(name, sizeof(name), "%s %s", json_member_text(user, "first_name"),
              json_member_text(user, "last_name"));
+    struct buf photo = {0};
+    if (has_text(user, "profile_image"))
+        file_find(from, json_member_text(user, "profile_image"), &photo);
     stage_person(from->stage,
                  &(struct staged_person){.key = username,
                                          .name = name,
@@ -132,12 +165,13 @@ static int import_user(struct mattermost *from, json_t *user)
                                          .mail = json_member_text(user, "email"),
                                          .guest = strstr(roles, "system_guest") != NULL,
                                          .gone = time_of(user, "delete_at") > 0,
-                                         .listed = true});
+                                         .listed = true,
+                                         .photo = (const char *)photo.data});
+    buf_free(&photo);
     stage_time(from->stage, time_of(user, "delete_at"));
     for (size_t i = 0; i < json_array_size(teams); i++)
         import_memberships(from, username, json_array_get(teams, i));
     if (strstr(roles, "system_admin") != NULL) stage_left_out(from->stage, SKIP_ADMINS, username);
-    if (has_text(user, "profile_image")) stage_left_out(from->stage, SKIP_PHOTOS, username);
     return 0;
 }
 
@@ -191,22 +225,17 @@ static int import_direct(struct mattermost *from, json_t *channel)
     if (json_array_size(members) == 0) members = json_object_get(channel, "members");
     if (!direct_stage(from, members, key))
         return skip(from, STAGED_CHAT, "direct chats without members, or with more than 8", "");
+    size_t i;
+    const json_t *member;
+    json_array_foreach(members, i, member)
+        import_preferences(from, key, json_member_text(member, "username"), member);
+    json_array_foreach(json_object_get(channel, "favorited_by"), i, member)
+        stage_preferences(from->stage, key, json_slice(member).data, true, false, NULL);
     if (has_text(channel, "header")) stage_left_out(from->stage, "headers of direct messages", key);
     return 0;
 }
 
 /* ---- posts ---- */
-
-/* Find a file in the archive and store its actual path in `found`. `listed_path` is the path in the
- * export, which may or may not be relative to data/. */
-static void file_find(struct mattermost *from, const char *listed_path, struct buf *found)
-{
-    buf_str(found, "data/");
-    archive_path(listed_path, found);
-    if (archive_has(from->archive, (const char *)found->data)) return;
-    found->len = 0;
-    archive_path(listed_path, found);
-}
 
 static void import_file(struct mattermost *from, const char *listed_path, json_t *files)
 {
@@ -314,8 +343,9 @@ static void import_message(struct mattermost *from, json_t *post, const char *ch
         .edited_ms = time_of(post, "edit_at"),
         .as = json_member_text(json_object_get(post, "props"), "override_username"),
         .mentions = json_array(),
+        .channels = json_array(),
         .files = json_array()};
-    markup_mattermost(from->stage, post, &text, staged.mentions);
+    markup_mattermost(from->stage, post, &text, &staged);
     if (text.len == 0 && json_array_size(files) == 0 &&
         json_array_size(json_object_get(post, "replies")) > 0)
         buf_str(&text, EMPTY_ROOT);
@@ -324,6 +354,7 @@ static void import_message(struct mattermost *from, json_t *post, const char *ch
         import_file(from, json_member_text(json_array_get(files, i), "path"), staged.files);
     if (stage_message(from->stage, &staged)) import_changes(from, post, &staged);
     json_decref(staged.mentions);
+    json_decref(staged.channels);
     json_decref(staged.files);
     buf_free(&text);
 }
@@ -398,9 +429,13 @@ static int import_line(void *arg, json_t *line)
                    ? 0
                    : fail(from, "not a Mattermost export, which must start with version 1");
     }
-    for (size_t i = 0; i < ARRAY_COUNT(TYPES); i++)
-        if (strcmp(type, TYPES[i].type) == 0)
-            return TYPES[i].take(from, json_object_get(line, type));
+    for (size_t i = 0; i < ARRAY_COUNT(TYPES); i++) {
+        if (strcmp(type, TYPES[i].type) != 0) continue;
+        json_t *record = json_object_get(line, type);
+        int rv = TYPES[i].take(from, record);
+        fields_count(&from->archive->fields, from->stage, type, record);
+        return rv;
+    }
     const char *name = json_member_text(json_object_get(line, type), "name");
     if (strcmp(type, "role") == 0 || strcmp(type, "scheme") == 0)
         return skip(from, STAGED_OTHER, "roles and permission schemes", name);

@@ -2,7 +2,7 @@
  *
  * The export has users.json, a list file for each kind of chat, and a folder per chat with one
  * message file per day. It contains the URLs of attachments, but not their contents. Attachments
- * that were downloaded separately are found by their Slack file id, which must be a folder name or
+ * that have been downloaded are found by their Slack file id, which must be a folder name or
  * the start of the file name.
  *
  * An Enterprise Grid export has org_users.json and the shared chats at the top, and a folder
@@ -48,6 +48,17 @@ struct slack {
 
 /* ---- people and chats ---- */
 
+/* Stage the URL of a user's photo in one size, and return its path or NULL. A user who has not
+ * uploaded a photo has the URLs of a default image. */
+static const char *read_photo(struct slack *slack, const json_t *user, const char *url,
+                              char path[IMAGE_PATH_BYTES])
+{
+    const json_t *profile = json_object_get(user, "profile");
+    bool uploaded = json_member_text(profile, "image_original")[0] != '\0';
+    if (!(is_true(profile, "is_custom_image") || uploaded) || url[0] == '\0') return NULL;
+    return stage_image(slack->stage, url, json_member_text(user, "id"), path);
+}
+
 /* Stage a user. External (Slack Connect) users are deactivated, so that they cannot log in. */
 static int read_user(void *arg, json_t *user)
 {
@@ -68,6 +79,13 @@ static int read_user(void *arg, json_t *user)
         stage_row(slack->stage,
                   stage_query(slack->stage, "SELECT 1 FROM people WHERE key = ?", "s", key)))
         return 0;
+    char paths[2][IMAGE_PATH_BYTES];
+    const char *photo = read_photo(slack, user,
+                                   first_of(json_member_text(profile, "image_192"),
+                                            json_member_text(profile, "image_original")),
+                                   paths[0]);
+    const char *small_photo =
+        read_photo(slack, user, json_member_text(profile, "image_72"), paths[1]);
     stage_person(slack->stage, &(struct staged_person){.key = key,
                                                        .name = name,
                                                        .username = username,
@@ -75,13 +93,14 @@ static int read_user(void *arg, json_t *user)
                                                        .bot = bot,
                                                        .guest = guest || external,
                                                        .gone = is_true(user, "deleted") || external,
-                                                       .listed = !external});
+                                                       .listed = !external,
+                                                       .photo = photo ?: small_photo,
+                                                       .small_photo = small_photo});
     stage_time(slack->stage,
                (int64_t)(uint32_t)json_integer_value(json_object_get(user, "updated")) * 1000);
     if (bot) stage_name(slack->stage, json_member_text(profile, "bot_id"), name);
     if (is_true(user, "is_admin")) stage_left_out(slack->stage, SKIP_ADMINS, name);
-    if (!bot && json_member_text(profile, "image_original")[0] != '\0')
-        stage_left_out(slack->stage, SKIP_PHOTOS, name);
+    fields_count(&slack->archive->fields, slack->stage, "user", user);
     return 0;
 }
 
@@ -128,6 +147,17 @@ static void add_chat(struct slack *slack, const json_t *chat, const char *name)
     buf_free(&title);
 }
 
+/* Collect a chat's pins from its entry in channels.json or another list file. Older exports record
+ * pins nowhere else. The caller releases the result. */
+static json_t *pins_of(const json_t *chat)
+{
+    json_t *pins = json_object(), *pin;
+    size_t i;
+    json_array_foreach(json_object_get(chat, "pins"), i, pin) json_object_set_new(
+        pins, json_member_text(pin, "id"), json_string(json_member_text(pin, "user")));
+    return pins;
+}
+
 static int read_chat(void *arg, json_t *chat)
 {
     struct slack *slack = arg;
@@ -150,6 +180,8 @@ static int read_chat(void *arg, json_t *chat)
             stage_skip(slack->stage, STAGED_MEMBER, "members without an id", first_of(title, key));
     }
     if (title[0] != '\0') read_topic(slack, key, chat);
+    json_decref(pins_of(chat)); /* They count as used, because read_days stages them. */
+    fields_count(&slack->archive->fields, slack->stage, "chat", chat);
     return 0;
 }
 
@@ -162,7 +194,7 @@ static void files_by_id(struct stage *stage)
         "");
     while (stage_row(stage, row)) {
         for (const char *part = stage_text(row, 0); part != NULL;) {
-            size_t len = strspn(part, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
+            size_t len = strspn(part, SLACK_ID_CHARACTERS);
             if (part[0] == 'F' && strchr("/-_.", part[len]) != NULL)
                 stage_do(stage,
                          "INSERT OR IGNORE INTO entries(path, place, disk)"
@@ -176,17 +208,6 @@ static void files_by_id(struct stage *stage)
 }
 
 /* ---- messages ---- */
-
-/* Collect a chat's pins from its entry in channels.json or another list file. Older exports record
- * pins nowhere else. The caller releases the result. */
-static json_t *pins_of(const json_t *chat)
-{
-    json_t *pins = json_object(), *pin;
-    size_t i;
-    json_array_foreach(json_object_get(chat, "pins"), i, pin) json_object_set_new(
-        pins, json_member_text(pin, "id"), json_string(json_member_text(pin, "user")));
-    return pins;
-}
 
 /* Stage the messages in a chat's daily files, and remove those files from the `entries` table. Any
  * daily files left at the end belong to no chat, and are listed in the report. */

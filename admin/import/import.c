@@ -6,18 +6,31 @@
 #include <unistd.h>
 
 #include "admin/cli/audit.h"
+#include "admin/import/download.h"
 #include "admin/import/emails.h"
+#include "admin/import/links.h"
 #include "admin/import/owners.h"
 #include "admin/import/report.h"
+#include "admin/users/page_url.h"
 
 struct import_options {
-    const char *files, *emails, *encoding, *report, *replace, *changed_address;
-    bool unconfirmed, keep_public, dry_run;
+    const char *files, *slack_token_file, *url, *emails, *encoding, *report, *replace,
+        *changed_address;
+    bool no_download, unconfirmed, keep_public, dry_run;
 };
 
 static const struct command_option OPTIONS[] = {
-    {"files", "FOLDER", "Look in FOLDER for attachments that are not in the archive",
+    {"files", "FOLDER",
+     "Look in FOLDER for files that are not in the archive, and download Slack's to it (default: "
+     "ARCHIVE.files)",
      OPTION_NONEMPTY(import_options, files)},
+    {"slack-token-file", "FILE",
+     "Read a Slack token with the scopes emoji:read and files:read from FILE (default: the "
+     "variable " SLACK_TOKEN_VARIABLE ")",
+     OPTION_NONEMPTY(import_options, slack_token_file)},
+    {"no-download", NULL, "Do not contact Slack, and import without the files that are missing",
+     OPTION_FLAG(import_options, no_download)},
+    PAGE_URL_OPTION(import_options),
     {"emails", "FILE",
      "Read missing email addresses from this CSV file of user ids or usernames, and addresses",
      OPTION_NONEMPTY(import_options, emails)},
@@ -61,7 +74,7 @@ static void interrupted_reading(int number)
 {
     print_and_reraise(number,
                       "\nparley: interrupted before anything was written; run the same command "
-                      "again to start over\n");
+                      "again. Finished downloads are kept\n");
 }
 
 static void interrupted_writing(int number)
@@ -90,6 +103,23 @@ static int stage_fail(const struct import *import)
                     err_text(import->stage.err));
 }
 
+/* Add the files of --files, or of earlier downloads. The first download creates the folder. */
+static int add_folder(struct import *import, const struct import_options *options)
+{
+    bool slack = import->source == &SOURCE_SLACK, named = options->files[0] != '\0';
+    char *archive = realpath(import->archive.path, NULL);
+    struct buf folder = {0};
+    buf_printf(&folder, "%s%s%c", named ? options->files : archive ?: import->archive.path,
+               named ? "" : ".files", '\0');
+    free(archive);
+    import->folder = (char *)folder.data;
+    import->downloads = slack && !options->no_download;
+    bool required = named && !import->downloads;
+    return required || ((named || slack) && access(import->folder, F_OK) == 0)
+               ? archive_add_folder(&import->archive, import->folder)
+               : 0;
+}
+
 static int read_archive(struct import *import, const struct import_options *options)
 {
     struct archive *archive = &import->archive;
@@ -104,7 +134,7 @@ static int read_archive(struct import *import, const struct import_options *opti
     int rv = archive_open(archive);
     if (rv == 0) rv = source_recognize(archive, &import->source);
     if (import->stage.err != 0) return stage_fail(import);
-    if (rv == 0 && options->files[0] != '\0') rv = archive_add_folder(archive, options->files);
+    if (rv == 0) rv = add_folder(import, options);
     if (rv == 0) rv = import->source->read(archive);
     if (rv == 0) owners_assign(&import->stage);
     if (rv == 0 && options->emails[0] != '\0')
@@ -122,6 +152,13 @@ static int check_cluster(struct import *import, const struct import_options *opt
     if (import->stage.err != 0) return stage_fail(import);
     if (err != 0) return cli_fail(EXIT_FAILED, "cannot read the accounts: %s", err_text(err));
     return rv == 0 && options->replace[0] != '\0' ? replace_check(import, options->replace) : rv;
+}
+
+static int download(struct import *import)
+{
+    int rv = import->source == &SOURCE_SLACK ? emoji_read_slack(import) : 0;
+    if (rv == 0 && import->downloads) rv = download_missing(import);
+    return rv == 0 && import->stage.err != 0 ? stage_fail(import) : rv;
 }
 
 static int write_failed(const struct import *import, int err)
@@ -146,6 +183,7 @@ static int write_cluster(struct cli *cli, struct import *import)
     on_interrupt(interrupted_writing);
     int err = account_access_narrow(import);
     if (err == 0) err = accounts_create(import);
+    if (err == 0) err = photos_write(import);
     if (err == 0) err = chats_write(import);
     if (err == 0) err = emoji_write(import);
     if (err == 0) err = import->stage.err;
@@ -156,6 +194,7 @@ static int write_cluster(struct cli *cli, struct import *import)
 static int run_dry(struct import *import)
 {
     int err = account_access_narrow(import);
+    if (err == 0) err = photos_write(import);
     if (err == 0) err = chats_write(import);
     if (err == 0) err = emoji_write(import);
     return err != 0 || import->stage.err != 0 ? write_failed(import, err) : 0;
@@ -217,7 +256,9 @@ static int import_archive(struct cli *cli, struct import *import)
 {
     const struct import_options *options = cli->options;
     int rv = options->report[0] != '\0' ? report_check(import, options->report) : 0;
+    if (rv == 0) rv = download_read_token(import, options->slack_token_file);
     if (rv == 0) rv = read_archive(import, options);
+    if (rv == 0 && links_find_targets(import)) rv = page_url(cli, options->url, import->page);
     if (rv == 0) rv = cli_connect(cli);
     if (rv != 0) return rv;
     import->link = cli->link;
@@ -226,6 +267,7 @@ static int import_archive(struct cli *cli, struct import *import)
     import->stage.yield = run_loop;
     import->stage.yield_arg = &heartbeat;
     rv = check_cluster(import, options);
+    if (rv == 0) rv = download(import);
     if (rv == 0) rv = import->dry_run ? run_dry(import) : write_cluster(cli, import);
     import->stage.yield = NULL;
     task_destroy(heartbeat.task);
@@ -253,6 +295,7 @@ static int run(struct cli *cli)
     rv = import_archive(cli, &import);
     archive_close(&import.archive);
     stage_close(&import.stage);
+    free(import.folder);
     free(import.replace_key);
     free(import.replace_id);
     return rv;
@@ -264,12 +307,14 @@ const struct command COMMAND_IMPORT = {
     .summary = "Import users and chats from a Slack or Mattermost export",
     .details =
         "ARCHIVE is a zip file, an unpacked folder, or Mattermost's .jsonl file. Users are matched "
-        "to existing accounts by email address. If the command is interrupted, run it again. A "
+        "to existing accounts by email address. A Slack export's files and profile photos are "
+        "downloaded first, and with a token also the custom emoji. If the command is interrupted, "
+        "run it again. A "
         "later or repaired archive adds what is missing. A newer one first applies its removals, "
         "deactivations and private channels, and deletes no message.",
     .example =
         "parley import slack-export.zip --dry-run --report skipped.csv\n"
-        "parley import slack-export.zip",
+        "parley import slack-export.zip --slack-token-file slack.token",
     .shared = CLI_CLUSTER,
     COMMAND_OPTIONS(import_options, OPTIONS),
     .run = run,

@@ -4,9 +4,10 @@
  *   1. recognize.c detects the archive's format.
  *   2. The reader for that format (source.h) parses it into a staging database (stage.h).
  *   3. accounts.c and erased.c match the archive's users to accounts.
- *   4. chats.c compares each chat with the cluster, and writes what is missing. The files in later/
+ *   4. download.c fetches the files and images of a Slack export.
+ *   5. chats.c compares each chat with the cluster, and writes what is missing. The files in later/
  *      first take away the access that has ended since an earlier import.
- *   5. report.c prints the summary.
+ *   6. report.c prints the summary.
  *
  * Nothing is written to the cluster until all messages have been read. The ids of users and chats
  * are derived from the archive, and each step is idempotent, so running the command again resumes
@@ -37,6 +38,11 @@ struct import {
     struct archive archive;
     const struct source *source;
     bool dry_run;
+    bool downloads;            /* What the archive lacks may be downloaded. */
+    char *folder;              /* The folder of --files, or its default. */
+    char slack_token[1024];    /* Empty if there is none. */
+    bool has_links;            /* Some messages have work for links.c. */
+    char page[CLI_PATH_BYTES]; /* The web client's URL, if links need it. */
     enum changed_address changed_address;
     bool repeated; /* An earlier import has created one of the archive's groups. */
     struct tally tally[STAGED_TYPES];
@@ -103,6 +109,13 @@ MUST_CHECK int replace_check(struct import *import, const char *typed);
  * ERR_EXISTS (see replace_begin) or ERR_DIVERGED (see stored_sync). */
 MUST_CHECK int chats_write(struct import *import);
 
+/* Give the staged photos to the users who have never had one. */
+MUST_CHECK int photos_write(struct import *import);
+
+/* Stage the custom emoji of a Slack workspace, which its export lacks. With a token, this downloads
+ * their list. Otherwise it uses the list of an earlier run, if there is one. Returns 0, or an exit
+ * code after printing an error. */
+MUST_CHECK int emoji_read_slack(struct import *import);
 /* Add the staged custom emoji, and update the totals. An emoji that was removed after an earlier
  * import is not added again. */
 MUST_CHECK int emoji_write(struct import *import);

@@ -1,19 +1,23 @@
 /* admin/import/markup.c -- see markup.h. */
 #include "admin/import/markup.h"
 
+#include "admin/import/links.h"
 #include "chatd/db/chat_codec.h"
+#include "chatd/slack/chars.h"
 #include "chatd/slack/convert.h"
 #include "log/base/bytes.h"
 
 struct resolver {
     struct stage *stage;
-    json_t *mentions;
+    json_t *mentions, *channels;
 };
 
 /* Append "#title" for a public channel. Returns false for a private channel, because messages must
- * not reveal its name. */
-static bool put_channel(struct stage *stage, const char *key, struct buf *name)
+ * not reveal its name. It gets a link all the same, under the name that the message has for it. */
+static bool put_channel(struct resolver *resolver, const char *key, struct buf *name)
 {
+    struct stage *stage = resolver->stage;
+    json_array_append_new(resolver->channels, json_string(key));
     sqlite3_stmt *row = stage_query(stage, "SELECT title FROM chats WHERE key = ? AND kind = ?",
                                     "si", key, (int64_t)STAGED_OPEN);
     if (!stage_row(stage, row)) return false;
@@ -30,7 +34,7 @@ static bool resolve(void *arg, const struct slack_mention *mention, struct buf *
         buf_str(name, MENTION_ALL);
         json_array_append_new(resolver->mentions, json_string(MENTION_ALL));
     } else if (mention->kind == SLACK_CHANNEL) {
-        found = put_channel(resolver->stage, mention->id, name);
+        found = put_channel(resolver, mention->id, name);
     } else if (mention->kind != SLACK_GROUP) {
         found = stage_mention(resolver->stage, mention->id, name, resolver->mentions);
     }
@@ -38,15 +42,52 @@ static bool resolve(void *arg, const struct slack_mention *mention, struct buf *
     return found;
 }
 
-void markup_slack(struct stage *stage, json_t *message, struct buf *out, json_t *mentions)
+void markup_slack(struct stage *stage, json_t *message, struct buf *out,
+                  const struct staged_message *staged)
 {
-    struct resolver resolver = {stage, mentions};
+    struct resolver resolver = {stage, staged->mentions, staged->channels};
     slack_convert(&(struct slack_options){.resolve = resolve, .arg = &resolver}, message, out);
 }
 
-void markup_mattermost(struct stage *stage, json_t *post, struct buf *out, json_t *mentions)
+/* Append Mattermost's ~name as a reference to a channel of the team that the chat `here` is in. A
+ * direct chat has no team, so the name must be unique. Returns false if there is no such channel.
+ */
+static bool put_named_channel(struct resolver *resolver, const char *here, struct slice name,
+                              struct buf *out)
 {
-    struct resolver resolver = {stage, mentions};
+    sqlite3_stmt *row = stage_query(
+        resolver->stage,
+        "SELECT key FROM chats WHERE key = substr(?1, 1, instr(?1, '/')) || ?2 UNION ALL"
+        " SELECT min(key) FROM chats WHERE NOT instr(?1, '/') AND key GLOB '*/' || ?2"
+        " HAVING count(*) = 1",
+        "sb", here, name);
+    if (name.len == 0 || !stage_row(resolver->stage, row)) return false;
+    if (!put_channel(resolver, stage_text(row, 0), out))
+        buf_printf(out, "#%.*s", (int)name.len, (const char *)name.data);
+    return true;
+}
+
+void markup_mattermost(struct stage *stage, json_t *post, struct buf *out,
+                       const struct staged_message *staged)
+{
+    struct resolver resolver = {stage, staged->mentions, staged->channels};
     struct slack_options options = {.resolve = resolve, .arg = &resolver, .bare_mentions = true};
-    mattermost_convert(&options, post, out);
+    struct buf converted = {0};
+    mattermost_convert(&options, post, &converted);
+    struct slice text = buf_bytes(&converted);
+    size_t copied = 0;
+    bool has_tilde = text.len > 0 && memchr(text.data, '~', text.len) != NULL;
+    for (size_t at = 0, end; has_tilde && at<text.len; at = end> at ? end : at + 1) {
+        end = links_skip_code(text, at);
+        char before = byte_at(text, at - 1);
+        if (byte_at(text, at) != '~' || is_alnum(before) || is_one_of(before, "~/\\")) continue;
+        for (end++; is_alnum(byte_at(text, end)) || is_one_of(byte_at(text, end), "-_");)
+            end++;
+        buf_append(out, slice_range(text, copied, at));
+        copied = put_named_channel(&resolver, staged->chat, slice_range(text, at + 1, end), out)
+                     ? end
+                     : at;
+    }
+    if (copied < text.len) buf_append(out, slice_from(text, copied));
+    buf_free(&converted);
 }

@@ -7,9 +7,11 @@
 
 #include "admin/import/stage.h"
 
-/* Append a message's text and attachments to `out`, and its mentions to `mentions`, in the format
- * of struct staged_message. Users and chats must already be staged. */
-void markup_slack(struct stage *stage, json_t *message, struct buf *out, json_t *mentions);
-void markup_mattermost(struct stage *stage, json_t *post, struct buf *out, json_t *mentions);
+/* Append a message's text and attachments to `out`, and add to the `mentions` and `channels` of
+ * `staged`. Users and chats must already be staged. */
+void markup_slack(struct stage *stage, json_t *message, struct buf *out,
+                  const struct staged_message *staged);
+void markup_mattermost(struct stage *stage, json_t *post, struct buf *out,
+                       const struct staged_message *staged);
 
 #endif /* ADMIN_IMPORT_MARKUP_H_ */

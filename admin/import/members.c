@@ -82,6 +82,14 @@ static void set_state(struct imported_chat *chat, struct slice user, int state)
              (int64_t)state, user, (int64_t)MISSING);
 }
 
+bool members_is_new(struct imported_chat *chat, struct slice user)
+{
+    return stage_row(
+        chat->stage,
+        stage_query(chat->stage, "SELECT 1 FROM roster WHERE id = ? AND state IN (?, ?)", "bii",
+                    user, (int64_t)ADDED, (int64_t)(chat->listed ? ADDED : PRESENT)));
+}
+
 bool members_tally(struct imported_chat *chat, bool chat_skipped)
 {
     enum { STATE, NAME, COPIES, PLACE };

@@ -92,6 +92,17 @@ static int choose_title(struct imported_chat *chat)
     return 0;
 }
 
+int name_conflict_predict(struct imported_chat *chat)
+{
+    struct slice other;
+    bool adoptable = false;
+    if (chat->kind != STAGED_OPEN) return 0;
+    int err = group_find_same_title(chat->task, chat->id, chat->title, &other);
+    if (err == 0 && other.len > 0) err = may_adopt(chat, other, &adoptable);
+    if (err == 0 && adoptable) chat->id = other;
+    return err;
+}
+
 int name_conflict_resolve(struct imported_chat *chat)
 {
     struct slice other;

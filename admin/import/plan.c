@@ -21,6 +21,8 @@ enum {
     STORED_ROOT,
     STORED_USER,
     STORED_HASH,
+    STORED_LINKS_LEFT,
+    LINKS_LEFT,
 };
 
 static const char *const REASONS[] = {
@@ -33,13 +35,19 @@ static const char *const REASONS[] = {
     [PLAN_NO_CHAT] = "records of skipped chats",
 };
 
-int64_t plan_make(struct plan *plan, const char *key)
+void plan_clear(struct plan *plan)
 {
     struct stage *stage = plan->stage;
     stage_do(stage, "DELETE FROM plan", "");
     stage_do(stage, "DELETE FROM stored", "");
     stage_do(stage, "DELETE FROM stored_files", "");
     stage_do(stage, "DELETE FROM member_events", "");
+}
+
+int64_t plan_make(struct plan *plan)
+{
+    struct stage *stage = plan->stage;
+    plan_clear(plan);
     (void)stage_row_with_progress(
         stage,
         stage_query(stage,
@@ -48,7 +56,7 @@ int64_t plan_make(struct plan *plan, const char *key)
                     "  about IS NOT NULL, id"
                     " FROM events e CROSS JOIN people ON people.key = person"
                     " WHERE chat = ? ORDER BY at, e.rowid",
-                    "is", (int64_t)EVENT_MSG, key),
+                    "is", (int64_t)EVENT_MSG, plan->key),
         "sorting a large chat");
     return stage_number(stage, stage_query(stage, "SELECT max(n) FROM plan", ""));
 }
@@ -60,9 +68,10 @@ sqlite3_stmt *plan_pending(struct plan *plan)
     return stage_query(
         plan->stage,
         "SELECT p.n, p.at, p.kind, p.user, e.text, e.name, e.mentions, e.files,"
-        "  p.file, e.edited, e.broadcast,"
+        "  p.file, e.edited, e.broadcast, e.links,"
         "  p.user IN erased, e.about IS NOT NULL, e.root_at, e.hash,"
-        "  t.seq, t.state, t.threaded, s.erased, iif(s.listed, s.ref, 0), s.user, s.hash"
+        "  t.seq, t.state, t.threaded, s.erased, iif(s.listed, s.ref, 0), s.user, s.hash,"
+        "  s.links_left, p.links_left"
         " FROM plan p CROSS JOIN events e ON e.rowid = p.event"
         " LEFT JOIN plan t ON t.n = coalesce(p.parent,"
         "  (SELECT n FROM plan WHERE key = e.about))"
@@ -159,12 +168,36 @@ static enum plan_state decide_edit(struct plan *plan, sqlite3_stmt *event, seq_t
     return long_text && changed ? PLAN_CONFLICT : PLAN_SENT;
 }
 
+/* Decide whether to write an edit that only replaces links. The message must still have the
+ * archive's version of the text, and some of those links. */
+static enum plan_state decide_relink(struct plan *plan, sqlite3_stmt *event, seq_t message)
+{
+    enum { IMPORTED, EDITED, LEFT };
+    if (sqlite3_column_int64(event, PLAN_AT) <= expired_until(plan)) return PLAN_EXPIRED;
+    if (!slice_equal(sql_text(event, STORED_USER), sql_text(event, PLAN_USER)))
+        return PLAN_CONFLICT;
+    sqlite3_stmt *latest =
+        stage_query(plan->stage,
+                    "SELECT imported, edited, links_left, seq FROM stored"
+                    " WHERE ref = ? AND ref != 0 AND kind = ? UNION ALL SELECT 1, 0, ?, 0"
+                    " ORDER BY seq DESC",
+                    "iii", (int64_t)message, (int64_t)EVENT_EDIT,
+                    (int64_t)sqlite3_column_int64(event, STORED_LINKS_LEFT));
+    if (!stage_row(plan->stage, latest) || !sqlite3_column_int(latest, IMPORTED) ||
+        sqlite3_column_int64(latest, EDITED) != sqlite3_column_int64(event, PLAN_EDITED))
+        return PLAN_CONFLICT;
+    return sqlite3_column_int64(latest, LEFT) > sqlite3_column_int64(event, LINKS_LEFT)
+               ? PLAN_SENT
+               : PLAN_PRESENT;
+}
+
 /* Decide whether to import an edit, reaction or pin. The import must not undo a user's change. So
  * it skips a reaction or pin that was ever added or removed in Parley. An erased reaction has lost
  * its emoji, so it matches all of that user's reactions to the message. */
 static enum plan_state decide_change(struct plan *plan, sqlite3_stmt *event, seq_t message)
 {
     int64_t kind = sqlite3_column_int(event, PLAN_KIND);
+    if (plan->relinking) return decide_relink(plan, event, message);
     if (sqlite3_column_int(event, TARGET_STATE) == PLAN_SENT && message > plan->scanned)
         return PLAN_SENT;
     if (kind == EVENT_EDIT) return decide_edit(plan, event, message);

@@ -50,7 +50,9 @@ struct plan {
     struct import *import;
     struct stage *stage;
     struct task *task;
+    const char *key; /* The chat's key in the archive. */
     struct slice chat;
+    bool relinking;     /* The plan has only the edits of links_plan_edits. */
     bool ignore_stream; /* Treat the chat as empty. Set in a dry run for a new or replaced chat. */
     bool live;          /* The chat's first import is complete, so users can write in it. */
     bool extends;       /* The chat was complete and listed before this run, and is not replaced. */
@@ -81,9 +83,11 @@ static inline bool plan_is_outdated(const struct plan *plan)
 
 /* ---- plan.c ---- */
 
-/* Fill the `plan` table with the events of the staged chat `key`, and clear `stored`. Returns the
- * number of events. */
-int64_t plan_make(struct plan *plan, const char *key);
+/* Empty the tables `plan` and `stored`. */
+void plan_clear(struct plan *plan);
+/* Call plan_clear, and fill the `plan` table with the chat's staged events. Returns their number.
+ */
+int64_t plan_make(struct plan *plan);
 
 /* The columns of plan_pending. */
 enum plan_column {
@@ -98,6 +102,7 @@ enum plan_column {
     PLAN_FILE, /* For PLAN_LATE_FILE, the index into PLAN_FILES. */
     PLAN_EDITED,
     PLAN_BROADCAST,
+    PLAN_LINKS,
     PLAN_COLUMNS,
 };
 sqlite3_stmt *plan_pending(struct plan *plan);

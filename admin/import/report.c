@@ -144,6 +144,28 @@ static json_t *print_remarks(struct stage *stage)
     return remarks;
 }
 
+/* Print the names of the unused fields, and add a row with its count to the report for each.
+ * Returns the counts by name. */
+static json_t *print_unused_fields(struct import *import)
+{
+    json_t *counts = json_object(), *found;
+    const char *name;
+    json_object_foreach(import->archive.fields.unused, name, found)
+    {
+        json_int_t count = json_integer_value(json_array_get(found, 0));
+        output_text("%s", json_object_size(counts) == 0 ? "\nunused fields: " : ", ");
+        output_escaped(slice_str(name));
+        output_text(" (%lld)", count);
+        json_object_set_new(counts, name, json_integer(count));
+        stage_do(&import->stage, "INSERT INTO remarks VALUES('unused field', ?, ?, NULL, ?, ?)",
+                 "siii", name, (int64_t)count,
+                 (int64_t)json_integer_value(json_array_get(found, 1)),
+                 (int64_t)json_integer_value(json_array_get(found, 2)));
+    }
+    if (json_object_size(counts) > 0) output_text("\n");
+    return counts;
+}
+
 static json_t *print_summary(struct import *import)
 {
     const struct tally *chats = &import->tally[STAGED_CHAT], *files = &import->tally[STAGED_FILE];
@@ -156,13 +178,15 @@ static json_t *print_summary(struct import *import)
         output_text(" (%" PRIu64 " with additions)", import->count.chats_extended);
     output_text(", %" PRIu64 " account%s\n", PLURAL(import->count.people_known));
     json_t *records = print_tally(import), *remarks = print_remarks(&import->stage);
-    return json_pack(
-        "{s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "source", import->source->name,
-        "chats", json_of_uint(chats->imported), "messages", json_of_uint(import->count.messages),
-        "files", json_of_uint(files->imported), "accounts", json_of_uint(import->count.people_new),
-        "chats_before", json_of_uint(chats->present), "chats_extended",
-        json_of_uint(import->count.chats_extended), "accounts_before",
-        json_of_uint(import->count.people_known), "records", records, "remarks", remarks);
+    json_t *unused = print_unused_fields(import);
+    return json_pack("{s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "source",
+                     import->source->name, "chats", json_of_uint(chats->imported), "messages",
+                     json_of_uint(import->count.messages), "files", json_of_uint(files->imported),
+                     "accounts", json_of_uint(import->count.people_new), "chats_before",
+                     json_of_uint(chats->present), "chats_extended",
+                     json_of_uint(import->count.chats_extended), "accounts_before",
+                     json_of_uint(import->count.people_known), "records", records, "remarks",
+                     remarks, "unused_fields", unused);
 }
 
 /* ---- the CSV report ---- */
@@ -262,7 +286,8 @@ int report_finish(struct import *import, const char *path)
     char chosen[PATH_MAX];
     count_skipped(import);
     json_t *summary = print_summary(import);
-    bool named = path[0] != '\0', rows = json_array_size(json_object_get(summary, "remarks")) > 0;
+    bool named = path[0] != '\0',
+         rows = stage_row(&import->stage, stage_query(&import->stage, "SELECT 1 FROM remarks", ""));
     int code = 0;
     fflush(stdout);
     if (named || (rows && !import->dry_run)) {

@@ -35,21 +35,41 @@ static int64_t time_of(const char *ts)
 
 /* ---- files ---- */
 
+static bool is_external(const json_t *file)
+{
+    return is_true(file, "is_external") || json_is_text(json_object_get(file, "mode"), "external");
+}
+
 /* Append a link to an external file (Google Drive, Dropbox and so on). Never link to Slack's own
  * files, because their URLs contain an access token. */
 static bool link_external(const json_t *file, const char *name, struct buf *text)
 {
     const char *url =
         first_of(json_member_text(file, "external_url"), json_member_text(file, "url_private"));
-    bool external =
-        is_true(file, "is_external") || json_is_text(json_object_get(file, "mode"), "external");
-    if (!external || url[0] == '\0' || strstr(url, "t=xox") != NULL) return false;
+    if (!is_external(file) || url[0] == '\0' || strstr(url, "t=xox") != NULL) return false;
     md_newline(text);
     md_link(text, slice_str(url), slice_str(first_of(json_member_text(file, "title"), name)));
     return true;
 }
 
-static void read_file(struct archive *archive, const json_t *file, json_t *files, struct buf *text)
+/* The id becomes the name of the downloaded file, so it must have Slack's form. */
+static void read_download(struct stage *stage, const json_t *file, const char *path,
+                          const char *person)
+{
+    const char *id = path + strlen(SLACK_FILE_BY_ID);
+    const char *url = first_of(json_member_text(file, "url_private_download"),
+                               json_member_text(file, "url_private"));
+    if (url[0] == '\0' || is_external(file) || id[0] != 'F' ||
+        id[strspn(id, SLACK_ID_CHARACTERS)] != '\0')
+        return;
+    bool canvas = starts_with(json_member_text(file, "mimetype"), "application/vnd.slack-");
+    stage_download(stage, &(struct staged_download){
+                              canvas ? DOWNLOAD_CANVAS : DOWNLOAD_FILE, path, url,
+                              json_integer_value(json_object_get(file, "size")), person});
+}
+
+static void read_file(struct archive *archive, const json_t *file,
+                      const struct staged_message *staged, struct buf *text)
 {
     char path[64];
     const char *name = first_of(json_member_text(file, "name"), json_member_text(file, "id"));
@@ -65,30 +85,32 @@ static void read_file(struct archive *archive, const json_t *file, json_t *files
         stage_skip(archive->stage, STAGED_FILE, "files without a name", "");
         return;
     }
-    json_array_append_new(files, json_pack("{s:s, s:s, s:s, s:O*, s:O*}", "path", path, "name",
-                                           name, "mime", json_member_text(file, "mimetype"), "w",
-                                           json_object_get(file, "original_w"), "h",
-                                           json_object_get(file, "original_h")));
+    read_download(archive->stage, file, path, staged->person);
+    json_array_append_new(
+        staged->files,
+        json_pack("{s:s, s:s, s:s, s:O*, s:O*}", "path", path, "name", name, "mime",
+                  json_member_text(file, "mimetype"), "w", json_object_get(file, "original_w"), "h",
+                  json_object_get(file, "original_h")));
 }
 
-static void read_file_list(struct archive *archive, const json_t *list, json_t *files,
-                           struct buf *text)
+static void read_file_list(struct archive *archive, const json_t *list,
+                           const struct staged_message *staged, struct buf *text)
 {
     for (size_t i = 0; i < json_array_size(list); i++)
-        read_file(archive, json_array_get(list, i), files, text);
+        read_file(archive, json_array_get(list, i), staged, text);
 }
 
 /* Collect a message's files, including those of shared messages, which are in `attachments`. */
-static void read_files(struct archive *archive, const json_t *message, json_t *files,
-                       struct buf *text)
+static void read_files(struct archive *archive, const json_t *message,
+                       const struct staged_message *staged, struct buf *text)
 {
     const json_t *list = json_object_get(message, "files");
     const json_t *attachments = json_object_get(message, "attachments");
     if (has_subtype(message, "file_share") && !json_is_array(list)) /* The pre-2018 format. */
-        read_file(archive, json_object_get(message, "file"), files, text);
-    read_file_list(archive, list, files, text);
+        read_file(archive, json_object_get(message, "file"), staged, text);
+    read_file_list(archive, list, staged, text);
     for (size_t i = 0; i < json_array_size(attachments); i++)
-        read_file_list(archive, json_object_get(json_array_get(attachments, i), "files"), files,
+        read_file_list(archive, json_object_get(json_array_get(attachments, i), "files"), staged,
                        text);
 }
 
@@ -237,16 +259,21 @@ static void message_stage(struct slack_chat *chat, json_t *message)
                                     .edited_ms = huddle ? 0 : time_of(edited),
                                     .as = json_member_text(message, "username"),
                                     .mentions = json_array(),
+                                    .channels = json_array(),
                                     .files = json_array()};
-    markup_slack(stage, message, &text, staged.mentions);
-    read_files(chat->archive, message, staged.files, &text);
+    markup_slack(stage, message, &text, &staged);
+    read_files(chat->archive, message, &staged, &text);
     if (text.len == 0 && huddle) buf_str(&text, "A huddle started.");
     if (text.len == 0 && json_array_size(staged.files) == 0 && has_replies(message))
         buf_str(&text, EMPTY_ROOT);
     staged.text = buf_bytes(&text);
-    if (stage_message(stage, &staged)) read_reactions_and_pin(chat, message, &staged);
+    if (stage_message(stage, &staged)) {
+        read_reactions_and_pin(chat, message, &staged);
+        fields_count(&chat->archive->fields, stage, "message", message);
+    }
     stage_time(stage, staged.edited_ms);
     json_decref(staged.mentions);
+    json_decref(staged.channels);
     json_decref(staged.files);
     buf_free(&text);
 }

@@ -7,10 +7,7 @@
 
 #include "admin/import/archive.h"
 
-/* Each attachment is also listed in the `entries` table under this prefix plus its Slack file
- * id. */
-#define SLACK_FILE_BY_ID "/file/"
-
+#define SLACK_ID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define SLACKBOT "USLACKBOT" /* Its user id in every workspace. */
 
 struct slack_chat {

@@ -5,6 +5,7 @@
 #define ADMIN_IMPORT_SOURCE_H_
 
 #include "admin/import/archive.h"
+#include "log/base/bytes.h"
 
 struct source {
     const char *name; /* User and chat ids are derived from this, so never change it. */
@@ -20,6 +21,17 @@ extern const struct source SOURCE_SLACK, SOURCE_MATTERMOST;
  * 0, or an exit code after printing an error. */
 MUST_CHECK int source_recognize(struct archive *archive, const struct source **source);
 
+/* Whether the host is slack.com or one of its subdomains. */
+static inline bool source_is_slack_host(struct slice host)
+{
+    size_t len = strlen(".slack.com");
+    return slice_is_nocase(host, "slack.com") ||
+           (host.len > len && slice_is_nocase(slice_from(host, host.len - len), ".slack.com"));
+}
+
+/* Each attachment is also listed in the `entries` table under this prefix plus its Slack file
+ * id. */
+#define SLACK_FILE_BY_ID "/file/"
 /* Matches "/" and the path of a downloaded attachment, which has a Slack file id in it. */
 #define SLACK_ATTACHMENTS "*/F[0-9A-Z][0-9A-Z]*"
 
@@ -40,7 +52,6 @@ static inline enum staged_kind source_limited_channel(struct archive *archive, c
 #define SKIP_REACTIONS "reactions without a user or an emoji"
 #define SKIP_NAMELESS_USERS "users without an id"
 #define SKIP_NAMELESS_CHATS "chats without an id or a name"
-#define SKIP_PHOTOS "profile photos"
 #define SKIP_ADMINS "administrator roles"
 
 /* Placeholder text for an empty message that is imported because it has replies. */

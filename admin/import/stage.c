@@ -11,6 +11,7 @@
 #include "chatd/accounts/text.h"
 #include "chatd/db/group_state.h"
 #include "chatd/proto/out.h"
+#include "chatd/proto/secret.h"
 #include "chatd/search/wipe.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
@@ -40,8 +41,8 @@ static const char TABLES[] =
      * them to an account that stays active, and may be a successor's. */
     "CREATE TABLE people(key TEXT PRIMARY KEY, name TEXT, mail TEXT, bot INT, gone INT, guest INT,"
     "    id TEXT, known INT DEFAULT 0, username TEXT, file INT, line INT, supplied TEXT,"
-    "    supplied_file INT, supplied_line INT, login TEXT, link TEXT, listed INT, doubtful INT)"
-    "    WITHOUT ROWID;"
+    "    supplied_file INT, supplied_line INT, login TEXT, link TEXT, listed INT, doubtful INT,"
+    "    photo TEXT, small_photo TEXT) WITHOUT ROWID;"
     /* The addresses that accounts have from single sign-on or LDAP (provided.c). */
     "CREATE TABLE provided(login TEXT, off INT, id TEXT, PRIMARY KEY(login, off, id)) WITHOUT "
     "ROWID;"
@@ -61,23 +62,37 @@ static const char TABLES[] =
     "CREATE TABLE erased(id TEXT PRIMARY KEY) WITHOUT ROWID;"
     /* The candidate exports that were found in the archive (see recognize.c). */
     "CREATE TABLE exports(top TEXT, depth INT, lines TEXT, UNIQUE(top, lines));"
+    /* `id` is the Parley id, which is set only if the archive has links. */
     "CREATE TABLE chats(key TEXT PRIMARY KEY, kind INT, title TEXT, archived INT, file INT,"
-    "    line INT, topic TEXT);"
+    "    line INT, topic TEXT, id TEXT);"
+    "CREATE INDEX chats_title ON chats(title);"
+    "CREATE TABLE preferences(chat TEXT, person TEXT, pinned INT, muted INT, rule TEXT,"
+    "    PRIMARY KEY(chat, person)) WITHOUT ROWID;"
     "CREATE TABLE members(chat TEXT, person TEXT, leads INT, file INT, line INT, guessed INT,"
     "    UNIQUE(chat, person));"
     /* `kind` is the event kind. `about` is the key of the thread's root, or of the message that the
-     * event changes. */
+     * event changes. `links` lists the keys of the channels that the text names, and is NULL if the
+     * text has neither those nor URLs that may lead into the archive. */
     "CREATE TABLE events(chat TEXT, at INT, kind INT, key TEXT, about TEXT, person TEXT, file INT,"
     "    line INT, hash INT, root_at INT, edited INT, name TEXT, mentions TEXT, files TEXT,"
-    "    text TEXT, broadcast INT);"
+    "    text TEXT, broadcast INT, links TEXT);"
+    "CREATE INDEX events_links ON events(kind) WHERE links IS NOT NULL;"
     "CREATE UNIQUE INDEX events_key ON events(chat, key);"
     "CREATE TABLE emoji(name TEXT UNIQUE, path TEXT, file INT, line INT);"
+    /* `why` is the reason why a download has failed (see download.h). */
+    "CREATE TABLE downloads(path TEXT UNIQUE, url TEXT, kind INT, size INT, person TEXT, why TEXT);"
+    /* The messages that links lead to, and the stored messages that have links (see links.h). */
+    "CREATE TABLE targets(chat TEXT, key TEXT, at INT, seq INT, root INT, PRIMARY KEY(chat, key))"
+    "    WITHOUT ROWID;"
+    "CREATE TABLE linking(chat TEXT, event INT, seq INT, user TEXT, links_left INT,"
+    "    PRIMARY KEY(chat, seq)) WITHOUT ROWID;"
     /* The next tables describe the chat that is being written (see plan.h). In `plan`, `seq` is the
      * seq of the event's record, and `root` that of its thread. `loose` marks a reply that is
      * written outside its thread. For a PLAN_LATE_FILE, `parent` is the message's row and `file` is
      * the attachment's index. See plan_channel_copies for the other rows with a `parent`. */
     "CREATE TABLE plan(n INTEGER PRIMARY KEY, event INT, at INT, kind INT, key TEXT, threaded INT,"
-    "    user TEXT, state INT DEFAULT 0, seq INT, root INT, loose INT, parent INT, file INT);"
+    "    user TEXT, state INT DEFAULT 0, seq INT, root INT, loose INT, parent INT, file INT,"
+    "    links_left INT);"
     "CREATE INDEX plan_key ON plan(key) WHERE key IS NOT NULL;"
     "CREATE INDEX plan_at ON plan(at);"
     /* The records that are already in the chat (see stored.c). `message` marks an imported message,
@@ -86,7 +101,7 @@ static const char TABLES[] =
      * bounds of its original time. */
     "CREATE TABLE stored(seq INTEGER PRIMARY KEY, ordinal INT, kind INT, user TEXT, ref INT,"
     "    listed INT, erased INT, imported INT, message INT, unmatched INT, at INT, newest INT,"
-    "    clamped INT, hash INT, edited INT, earliest INT, latest INT);"
+    "    clamped INT, hash INT, edited INT, earliest INT, latest INT, links_left INT);"
     "CREATE INDEX stored_at ON stored(at) WHERE message;"
     "CREATE INDEX stored_text ON stored(at, user, hash) WHERE unmatched;"
     "CREATE INDEX stored_author ON stored(at, user) WHERE unmatched;"
@@ -260,10 +275,10 @@ void stage_person(struct stage *stage, const struct staged_person *person)
     struct slice mail = text_trim(slice_str(person->mail == NULL ? "" : person->mail));
     stage_do(stage,
              "INSERT OR IGNORE INTO people(key, name, mail, bot, gone, guest, username, file, line,"
-             " listed) VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-             "sbbiiisiii", person->key, name, shorten(mail, LOGIN_BYTES_MAX), (int64_t)person->bot,
-             (int64_t)person->gone, (int64_t)person->guest, person->username, stage->file,
-             stage->line, (int64_t)person->listed);
+             " listed, photo, small_photo) VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+             "sbbiiisiiiss", person->key, name, shorten(mail, LOGIN_BYTES_MAX),
+             (int64_t)person->bot, (int64_t)person->gone, (int64_t)person->guest, person->username,
+             stage->file, stage->line, (int64_t)person->listed, person->photo, person->small_photo);
     if (sqlite3_changes(stage->db) > 0) name_apply(stage, person->key);
 }
 
@@ -295,8 +310,8 @@ bool stage_mention(struct stage *stage, const char *key, struct buf *text, json_
 void stage_chat(struct stage *stage, const char *key, enum staged_kind kind, const char *title,
                 bool archived)
 {
-    stage_do(stage, "INSERT OR IGNORE INTO chats VALUES(?, ?, ?, ?, ?, ?, NULL)", "sibiii", key,
-             (int64_t)kind, cut(title, TITLE_BYTES_MAX), (int64_t)archived, stage->file,
+    stage_do(stage, "INSERT OR IGNORE INTO chats VALUES(?, ?, ?, ?, ?, ?, NULL, NULL)", "sibiii",
+             key, (int64_t)kind, cut(title, TITLE_BYTES_MAX), (int64_t)archived, stage->file,
              stage->line);
     if (archived && title[0] != '\0' && sqlite3_changes(stage->db) > 0)
         stage_remark(stage, "note", "archived channels, which are read-only", title);
@@ -322,6 +337,38 @@ void stage_member(struct stage *stage, const char *chat, const char *person, boo
     ensure_person(stage, person);
     stage_do(stage, "INSERT OR IGNORE INTO members VALUES(?, ?, ?, ?, ?, 0)", "ssiii", chat, person,
              (int64_t)leads, stage->file, stage->line);
+}
+
+void stage_preferences(struct stage *stage, const char *chat, const char *person, bool pinned,
+                       bool muted, const char *rule)
+{
+    if (!pinned && !muted && rule == NULL) return;
+    stage_do(stage,
+             "INSERT INTO preferences VALUES(?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE"
+             " SET pinned = pinned OR ?3, muted = muted OR ?4, rule = coalesce(?5, rule)",
+             "ssiis", chat, person, (int64_t)pinned, (int64_t)muted, rule);
+}
+
+/* ---- downloads ---- */
+
+void stage_download(struct stage *stage, const struct staged_download *download)
+{
+    stage_do(stage,
+             "INSERT INTO downloads VALUES(?1, ?2, ?3, max(?4, 0), ?5, NULL)"
+             " ON CONFLICT DO UPDATE SET person = iif(person = ?5, person, NULL)",
+             "ssiis", download->path, download->url, (int64_t)download->kind, download->size,
+             download->person);
+}
+
+/* The dot keeps the file out of the report of unknown files. */
+const char *stage_image(struct stage *stage, const char *url, const char *person,
+                        char path[IMAGE_PATH_BYTES])
+{
+    char hash[SECRET_HASH_BYTES + 1];
+    secret_hash(slice_str(url), hash);
+    snprintf(path, IMAGE_PATH_BYTES, ".image-%s", hash);
+    stage_download(stage, &(struct staged_download){DOWNLOAD_IMAGE, path, url, .person = person});
+    return path;
 }
 
 /* ---- messages ---- */
@@ -366,6 +413,16 @@ int64_t stage_hash(struct slice text)
     return hash;
 }
 
+/* A quick test, which keeps most messages away from links.c. */
+static bool may_have_links(struct slice text)
+{
+    static const char *const SIGNS[] = {SLACK_IN_URL, "/pl/", "/channels/"};
+    if (text.len == 0 || memchr(text.data, '/', text.len) == NULL) return false;
+    for (size_t i = 0; i < ARRAY_COUNT(SIGNS); i++)
+        if (memmem(text.data, text.len, SIGNS[i], strlen(SIGNS[i])) != NULL) return true;
+    return false;
+}
+
 /* Stage one piece of a message. Only the first piece gets the key and the mentions. If the message
  * was edited, that piece also gets an edit with the same text, so that it shows as edited. Returns
  * false if the key is a duplicate. */
@@ -376,19 +433,25 @@ static bool piece_add(struct stage *stage, const struct staged_message *message,
     enum { MENTIONS_MAX = RECORD_TAGS_MAX - FILES_MAX - 1 };
     char *files = dump_range(message->files, number * FILES_MAX, FILES_MAX);
     char *mentions = number > 0 ? NULL : dump_range(message->mentions, 0, MENTIONS_MAX);
+    char *channels = dump_range(message->channels, 0, MENTIONS_MAX);
     stage_do(stage,
-             "INSERT OR IGNORE INTO events VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?)",
-             "siisssiiiibssbi", message->chat, message->at_ms, (int64_t)EVENT_MSG,
+             "INSERT OR IGNORE INTO events"
+             " VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?)",
+             "siisssiiiibssbis", message->chat, message->at_ms, (int64_t)EVENT_MSG,
              number == 0 ? message->key : NULL, message->root, message->person, stage->file,
              stage->line, stage_hash(text), message->root_at_ms, cut(message->as, ID_BYTES_MAX),
-             mentions, files, text, (int64_t)message->broadcast);
+             mentions, files, text, (int64_t)message->broadcast,
+             channels != NULL       ? channels
+             : may_have_links(text) ? "[]"
+                                    : NULL);
+    free(channels);
     free(files);
     free(mentions);
     bool added = sqlite3_changes(stage->db) > 0;
     if (added && number == 0 && message->edited_ms > 0)
         stage_do(stage,
                  "INSERT INTO events SELECT chat, at, ?, NULL, key, person, file, line, hash, 0, ?,"
-                 " name, NULL, files, text, 0 FROM events WHERE rowid = last_insert_rowid()",
+                 " name, NULL, files, text, 0, links FROM events WHERE rowid = last_insert_rowid()",
                  "ii", (int64_t)EVENT_EDIT, message->edited_ms);
     return added;
 }

@@ -14,7 +14,7 @@
 #include "chatd/search/sql.h"
 #include "log/base/codec.h"
 
-enum { STAGE_STATEMENTS_MAX = 200 };
+enum { STAGE_STATEMENTS_MAX = 250 };
 
 struct stage {
     sqlite3 *db;
@@ -68,6 +68,8 @@ struct staged_person {
     bool bot, guest, gone; /* `gone` means that a new account starts deactivated. */
     /* The archive lists the user as one of its own, so `guest` and `gone` are not just assumed. */
     bool listed;
+    /* Optional paths in the archive. The small photo is used if the other one is too large. */
+    const char *photo, *small_photo;
 };
 /* Stage a user. Duplicate keys are ignored. */
 void stage_person(struct stage *stage, const struct staged_person *person);
@@ -91,6 +93,10 @@ void stage_chat(struct stage *stage, const char *key, enum staged_kind kind, con
 void stage_topic(struct stage *stage, const char *key, const char *topic, const char *description);
 /* Stage a member. `leads` means that the user created or administers the chat. */
 void stage_member(struct stage *stage, const char *chat, const char *person, bool leads);
+/* Stage a member's settings for a chat, in addition to those that are already staged. `rule` is one
+ * of CHAT_NOTIFY_RULE_NAMES, or NULL. */
+void stage_preferences(struct stage *stage, const char *chat, const char *person, bool pinned,
+                       bool muted, const char *rule);
 
 struct staged_message {
     const char *chat, *key, *person;
@@ -103,6 +109,7 @@ struct staged_message {
     struct slice text; /* In Parley's Markdown. */
     const char *as;    /* The name that a bot posted under, or "". */
     json_t *mentions;  /* An array of the mentioned users' keys. It may include "@all". */
+    json_t *channels;  /* An array of the keys of the channels that the text names. */
     json_t *files;     /* Objects with "path" and "name", and optionally "mime", "w" and "h". */
 };
 /* Stage a message, splitting it if it is too long. Returns false, and reports it as skipped, if it
@@ -116,6 +123,24 @@ void stage_pin(struct stage *stage, const struct staged_message *message, const 
 
 /* Stage a custom emoji whose image is at `path` in the archive. Duplicate names are skipped. */
 void stage_emoji(struct stage *stage, const char *name, const char *path);
+
+/* The first two are attachments. */
+enum download_kind { DOWNLOAD_FILE, DOWNLOAD_CANVAS, DOWNLOAD_IMAGE, DOWNLOAD_EMOJI_LIST };
+struct staged_download {
+    enum download_kind kind;
+    const char *path; /* In the archive. Its last part must be safe as the name of a file. */
+    const char *url;
+    int64_t size;       /* In bytes, or 0 if it is unknown. */
+    const char *person; /* Optional: the key of the user whom it belongs to. */
+};
+/* Stage the URL of a file, in case the archive lacks it. */
+void stage_download(struct stage *stage, const struct staged_download *download);
+/* Stage the URL of an image, and return the image's path in the archive. */
+enum { IMAGE_PATH_BYTES = 48 };
+const char *stage_image(struct stage *stage, const char *url, const char *person,
+                        char path[IMAGE_PATH_BYTES]);
+
+#define SLACK_IN_URL "slack.com/"
 
 /* Longer texts are split into several messages. The limit leaves room in a message body for JSON
  * escapes and file names. */

@@ -10,8 +10,8 @@
  * - A record that is written out of order has its time in a tag, and tags are not erased.
  *
  * A message in the archive is never imported if it could be one that was deleted. */
+#include "admin/import/links.h"
 #include "admin/import/original_times.h"
-#include "admin/import/plan.h"
 #include "chatd/admin/retention.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/files/file.h"
@@ -230,8 +230,8 @@ static void add_record(struct scan_state *reading, const struct record_view *rec
     if (plan->newest_ms < written_ms) plan->newest_ms = written_ms;
     stage_do(plan->stage,
              "INSERT INTO stored VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), ?, ?, ?, ?,"
-             " NULL, NULL)",
-             "iiibiiiiiiiiiii", (int64_t)record->seq, (int64_t)record->ordinal,
+             " NULL, NULL, ?)",
+             "iiibiiiiiiiiiiii", (int64_t)record->seq, (int64_t)record->ordinal,
              (int64_t)record->kind, producer_user(record->producer), (int64_t)record->ref,
              (int64_t)((record->flags & RECORD_LISTED) != 0), (int64_t)erased, (int64_t)imported,
              (int64_t)message, (int64_t)(message && record->seq > plan->acknowledged), at_ms,
@@ -239,7 +239,8 @@ static void add_record(struct scan_state *reading, const struct record_view *rec
              (message || record->kind == EVENT_REACT) && !(record->flags & RECORD_REDACTED)
                  ? body_hash(record)
                  : 0,
-             record->kind == EVENT_EDIT ? payload_number(record, IMPORTED_EDITED) : 0);
+             record->kind == EVENT_EDIT ? payload_number(record, IMPORTED_EDITED) : 0,
+             plan->import->has_links && imported ? links_left(record->payload) : 0);
     if (has_files) add_files(plan->stage, record, at_ms);
     if (message && erased) add_deleted(reading, record->seq, at_ms);
     if (message && !clamped && at_ms <= record->time_ms && plan->applied.version == 0 &&

@@ -18,7 +18,12 @@ static int take_value(void *arg, uint64_t line, json_t *object, const char *why)
     const struct values *values = arg;
     char text[JSON_ERROR_TEXT_LENGTH + 40];
     stage_place(values->archive->stage, values->path, line);
-    if (object != NULL) return values->each(values->arg, object);
+    if (object != NULL) {
+        fields_begin(&values->archive->fields);
+        int rv = values->each(values->arg, object);
+        fields_end();
+        return rv;
+    }
     snprintf(text, sizeof(text), "line %" PRIu64 ": %s", line, why);
     bool damaged = strcmp(why, JSON_SPLIT_NOT_OBJECT) != 0;
     if (values->required && damaged) return archive_fail(values->archive, values->path, text);

@@ -8,8 +8,8 @@
 #include "admin/import/archive.h"
 
 /* Call `each` with every object in the file, and stop if `each` returns nonzero. The object is
- * borrowed. Before each call, stage_place records the object's location. Invalid JSON is listed in
- * the import report.
+ * borrowed. Before each call, stage_place records the object's location, and fields_begin is
+ * called. Invalid JSON is listed in the import report.
  *
  * A file with a bad checksum is skipped, but a bad checksum in Mattermost's main file
  * (archive->lines) fails the import. Returns 0, or an exit code after printing an error. */

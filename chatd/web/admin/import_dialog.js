@@ -12,4 +12,9 @@ export const importDialog = () =>
             ),
         ),
         copyField(t('Import command'), 'parley import export.zip'),
+        hint(
+            t(
+                'For Slack, the command also downloads files and profile photos, so run it before you close the workspace. Add --slack-token-file to get custom emoji too.',
+            ),
+        ),
     ]);

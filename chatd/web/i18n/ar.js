@@ -165,6 +165,8 @@ export default {
     'Email me a link instead': 'إرسال رابط بالبريد الإلكتروني بدلًا من ذلك',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'صدّر مساحة عملك، وانسخ الأرشيف إلى الخادم، ثم شغّل هذا الأمر هناك. أضف --dry-run لترى أولًا ما سيُستورد.',
+    'For Slack, the command also downloads files and profile photos, so run it before you close the workspace. Add --slack-token-file to get custom emoji too.':
+        'مع Slack، ينزّل الأمر أيضًا الملفات وصور الملفات الشخصية، لذا شغّله قبل إغلاق مساحة العمل. أضف --slack-token-file للحصول على الرموز التعبيرية المخصصة أيضًا.',
     'First steps': 'الخطوات الأولى',
     'From {bot}, only visible to you': 'من {bot}، ظاهر لك فقط',
     'from the command line': 'من سطر الأوامر',

@@ -171,6 +171,8 @@ export default {
     'Email me a link instead': 'Stattdessen Link per E-Mail senden',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exportiere deinen Workspace, kopiere das Archiv auf den Server und führe dort diesen Befehl aus. Mit --dry-run siehst du vorab, was importiert würde.',
+    'For Slack, the command also downloads files and profile photos, so run it before you close the workspace. Add --slack-token-file to get custom emoji too.':
+        'Bei Slack lädt der Befehl auch Dateien und Profilfotos herunter. Führe ihn deshalb aus, bevor du den Workspace schließt. Mit --slack-token-file erhältst du auch eigene Emojis.',
     'First steps': 'Erste Schritte',
     'From {bot}, only visible to you': 'Von {bot}, nur für dich sichtbar',
     'from the command line': 'über die Kommandozeile',

@@ -169,6 +169,8 @@ export default {
     'Email me a link instead': 'Enviarme un enlace por correo',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exporta tu espacio de trabajo, copia el archivo al servidor y ejecuta allí este comando. Añade --dry-run para ver antes qué se importaría.',
+    'For Slack, the command also downloads files and profile photos, so run it before you close the workspace. Add --slack-token-file to get custom emoji too.':
+        'Con Slack, el comando también descarga los archivos y las fotos de perfil, así que ejecútalo antes de cerrar el espacio de trabajo. Añade --slack-token-file para obtener también los emojis personalizados.',
     'First steps': 'Primeros pasos',
     'From {bot}, only visible to you': 'De {bot}, solo visible para ti',
     'from the command line': 'desde la línea de comandos',

@@ -172,6 +172,8 @@ export default {
     'Email me a link instead': 'Recevoir plutôt un lien par e-mail',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exportez votre espace de travail, copiez l’archive sur le serveur et exécutez-y cette commande. Ajoutez --dry-run pour voir d’abord ce qui serait importé.',
+    'For Slack, the command also downloads files and profile photos, so run it before you close the workspace. Add --slack-token-file to get custom emoji too.':
+        'Pour Slack, la commande télécharge aussi les fichiers et les photos de profil. Exécutez-la donc avant de fermer l’espace de travail. Ajoutez --slack-token-file pour obtenir aussi les émojis personnalisés.',
     'First steps': 'Premiers pas',
     'From {bot}, only visible to you': 'De {bot}, visible uniquement par vous',
     'from the command line': 'depuis la ligne de commande',

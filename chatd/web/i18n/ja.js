@@ -168,6 +168,8 @@ export default {
     'Email me a link instead': '代わりにメールでリンクを受け取る',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'ワークスペースをエクスポートし、アーカイブをサーバーにコピーして、このコマンドを実行してください。--dry-runを付けると、インポートされる内容を事前に確認できます。',
+    'For Slack, the command also downloads files and profile photos, so run it before you close the workspace. Add --slack-token-file to get custom emoji too.':
+        'Slackの場合、このコマンドはファイルとプロフィール写真もダウンロードします。ワークスペースを閉鎖する前に実行してください。--slack-token-fileを付けると、カスタム絵文字も取得できます。',
     'First steps': 'はじめに',
     'From {bot}, only visible to you': '{bot}から（あなただけに表示）',
     'from the command line': 'コマンドラインで作成',

@@ -1,4 +1,5 @@
 """`parley import`: archives as Slack and Mattermost write them, read back as their people would."""
+import base64
 import json
 import random
 import struct
@@ -6,9 +7,13 @@ import subprocess
 import time
 import unittest
 import zipfile
+from pathlib import Path
+from typing import Any
 from unittest import mock
 
-from kit import BUILD, WORK, User, as_bytes, command, direct, helper, main, parley, post, unpacked, until, zipped
+from kit import (BUILD, TESTED, WORK, User, as_bytes, cli, command, direct, helper, main, parley, post, request, unpacked,
+                 until, zipped)
+from slack_mock import EMOJI_LIST, TOKEN, SlackMock
 
 THEN = 1500000000  # Seconds.
 PICTURE = random.Random(1).randbytes(1200000)  # More than an upload has under way.
@@ -200,6 +205,33 @@ class Mattermost(unittest.TestCase):
             [emoji, 1, True] for emoji in ("\U0001f44d\U0001f3ff", "\u2764\ufe0f", "\u2714\ufe0f", scotland)])
         self.assertEqual(texts(alice.events(direct(alice, bob))), ["to you"])
 
+    def test_settings_photos_and_links_to_channels_come_along(self) -> None:
+        member = {"name": "ops", "favorite": True, "notify_props": {"mark_unread": "mention", "mobile": "all"}}
+        photo, permalink = b"\xff\xd8\xff" + bytes(20), "https://mm.example/t4/pl/" + "a" * 26
+        rows = [("channel", {"team": "t4", "name": "ops", "display_name": "Ops Four", "type": "O"}),
+                ("user", {"username": "ann4", "email": "ann4@four.example", "profile_image": "ann.jpg", "locale": "de",
+                          "teams": [{"name": "t4", "channels": [member]}]}),
+                ("direct_channel", {"participants": [{"username": "ann4", "notify_props": {"desktop": "none"}}],
+                                    "favorited_by": ["ann4"]}),
+                ("direct_post", {"channel_members": ["ann4"], "user": "ann4", "create_at": THEN * 1000,
+                                 "message": f"~ops `~ops` ~no https://mm.example/t4/channels/ops {permalink}"})]
+        lines = [{"type": "version", "version": 1}, *({"type": kind, kind: row} for kind, row in rows)]
+        archive = zipped("four.zip", {"import.jsonl": "\n".join(map(json.dumps, lines)).encode(), "data/ann.jpg": photo})
+        result = json.loads(parley("import", archive, "--json", "--url", "https://chat.example"))
+        self.assertEqual(result["unused_fields"], {"user.locale": 1, "user.teams.channels.notify_props.mobile": 1})
+        self.assertIn(permalink, [remark["first"] for remark in result["remarks"]])
+        ann = User.named("ann4@four.example")
+        ops, own = ann.chats()["Ops Four"], ann.chats()[direct(ann, ann)]
+        self.assertEqual([(chat["pin"], chat["mute"], chat.get("rule")) for chat in (ops, own)],
+                         [(True, True, None), (True, False, "nothing")])
+        self.assertEqual(request(ann.ask("user.get", user=ann.id)["photo"])[2], photo)
+        self.assertEqual(ann.events(own["c"])[0]["b"], {
+            "text": f"#Ops Four `~ops` ~no https://chat.example/#chat={ops['c']} {permalink}",
+            "channels": [{"c": ops["c"], "name": "Ops Four"}]})
+        ann.do("chat.mine", c=ops["c"], pin=False, mute=False)
+        helper("import", archive)
+        self.assertFalse(ann.chats()["Ops Four"]["pin"])
+
     def test_a_bot_gets_no_account_and_a_silent_direct_channel_no_chat(self):
         def archive(*rows):
             lines = [{"type": "version", "version": 1}, *({"type": kind, kind: row} for kind, row in rows)]
@@ -222,6 +254,198 @@ class Mattermost(unittest.TestCase):
         self.assertEqual(ann.ask("user.get", user=event["u"])["name"], "Builds")
         crowded = archive(("direct_channel", {"members": list("abcdefghi")}))
         self.assertIn("more than 8", parley("import", crowded))
+
+
+class Downloads(unittest.TestCase):
+    PNG = b"\x89PNG\r\n\x1a\n"
+
+    def setUp(self) -> None:
+        self.slack = SlackMock(self.addCleanup)
+        (WORK / "slack.token").write_text(TOKEN + "\n")
+
+    def archive(self, team: str, files: list[dict[str, Any]], **profile: object) -> Path:
+        """Alice has posted each of the files."""
+        export = slack(team, channels=[{"id": f"C{team}", "name": team, "members": [f"U{team}a"]}])
+        export["users.json"][0]["profile"].update(profile)
+        day = [said(f"U{team}a", i, "", files=[file]) for i, file in enumerate(files)]
+        return zipped(f"{team}.zip", {**export, f"{team}/2017-07-14.json": day})
+
+    def run_import(self, archive: Path, *options: object, code: int = 0) -> str:
+        result = cli(*command("import", archive, *options)[1:], build=TESTED, env=self.slack.environment())
+        self.assertNotIn("xox", result.out)
+        return result.want("the import", code).out
+
+    def contents(self, team: str) -> list[bytes]:
+        alice = User.named(f"alice {team}")
+        chat = alice.chats()[team]["c"]
+        return [alice.download(chat, file["id"]) for event in alice.events(chat) for file in event.get("media", [])]
+
+    def test_files_photos_and_emoji_arrive_and_only_slack_gets_the_token(self) -> None:
+        pages, html = self.slack.pages, b"<html>a report</html>"
+        files = [self.slack.file("FPLAIN", PICTURE), self.slack.file("FHTML", html, "text/html"),
+                 self.slack.file("FMOVED", b""), self.slack.file("FGONE", b""),
+                 {"id": "FAPI", "name": "api", "url_private": "https://slack.com/api/auth.revoke"},
+                 {"id": "FDRIVE", "name": "plan", "is_external": True, "url_private": "https://other.test/plan"}]
+        pages[files[2]["url_private_download"]] = "https://other.test/moved"
+        del pages[files[3]["url_private_download"]]
+        photo, party = self.PNG + b"small photo", self.PNG + b"party"
+        pages |= {"https://other.test/moved": b"moved", "https://avatars.slack-edge.com/72": photo,
+                  "https://avatars.slack-edge.com/192": self.PNG + bytes(45000),
+                  "https://emoji.slack-edge.com/party": party,
+                  EMOJI_LIST: as_bytes({"ok": True, "emoji": {
+                      "yay": "alias:party", "party": "https://emoji.slack-edge.com/party", "plus": "alias:+1"}})}
+        archive = self.archive("dl", files, is_custom_image=True, image_72="https://avatars.slack-edge.com/72",
+                               image_192="https://avatars.slack-edge.com/192")
+        options = "--slack-token-file", WORK / "slack.token"
+        self.assertIn("would download 7 files (1 MB)", self.run_import(archive, *options, "--dry-run"))
+        self.assertEqual(self.slack.requests, [])
+
+        self.assertRegex(self.run_import(archive, *options), r"no longer has them\): 2, such as FGONE.bin; api")
+        self.assertEqual(self.contents("dl"), [PICTURE, html, b"moved"])
+        self.assertEqual({url for _, url, token in self.slack.requests if token},
+                         {EMOJI_LIST, *(file["url_private_download"] for file in files[:4])})
+        self.assertNotIn("https://other.test/plan", self.slack.urls())
+        alice = User.named("alice dl")
+        self.assertEqual(request(alice.ask("user.get", user=alice.id)["photo"])[2], photo)
+        self.assertEqual(json.dumps(alice.ask("emoji.get", names=["party", "yay"])).count(
+            base64.b64encode(party).decode()), 2)
+
+        alice.do("me.photo", data="")
+        self.slack.requests.clear()
+        self.assertIn("0 files", self.run_import(archive, "--no-download"))
+        self.assertEqual((self.slack.requests, alice.ask("user.get", user=alice.id).get("photo")), ([], None))
+
+    def test_a_login_page_stops_the_import_before_it_writes(self) -> None:
+        files = [self.slack.file(name, name.encode()) for name in ("FONE", "FTWO")]
+        archive, before = self.archive("login", files), people_count()
+        for self.slack.redirects_to_login in True, False:
+            self.assertIn("login page (2, such as FONE)", self.run_import(archive, code=1))
+        (WORK / "wrong.token").write_text("xoxp-wrong")
+        self.assertIn("invalid_auth", self.run_import(archive, "--slack-token-file", WORK / "wrong.token", code=1))
+        self.assertEqual(people_count(), before)
+        self.slack.variables["PARLEY_SLACK_TOKEN"] = TOKEN
+        self.run_import(archive)
+        self.assertEqual(self.contents("login"), [b"FONE", b"FTWO"])
+
+    def test_downloads_overlap_wait_for_the_rate_limit_and_resume(self) -> None:
+        files = [self.slack.file(f"FN{i}", b"file %d" % i) for i in range(60)]
+        urls = [file["url_private_download"] for file in files]
+        archive, folder = self.archive("busy", files), WORK / "busy files"
+        self.slack.variables["PARLEY_SLACK_TOKEN"] = TOKEN
+        self.slack.latency_s, self.slack.stalled = 0.1, set(urls[40:])
+        with subprocess.Popen(command("import", archive, "--files", folder, "--json"),
+                              env=self.slack.environment()) as first:
+            self.addCleanup(first.kill)
+            until(lambda: len(list(folder.glob("F*"))) == 40 and urls[40] in self.slack.urls())
+            first.kill()
+        self.assertGreaterEqual(self.slack.most_at_once, 8)
+
+        self.slack.requests.clear()
+        self.slack.stalled, self.slack.failures = set(), {urls[40]: 429, urls[41]: 503}
+        self.run_import(archive, "--files", folder)
+        self.assertCountEqual(self.slack.urls(), [EMOJI_LIST, *urls[40:], *urls[40:42]])
+        limited, retried = (at for at, url, _ in self.slack.requests if url == urls[40])
+        self.assertGreaterEqual(retried - limited, 2)
+        self.assertEqual(self.contents("busy"), [b"file %d" % i for i in range(60)])
+
+    def test_an_archive_cannot_make_the_import_request_a_private_address(self) -> None:
+        inside = {"id": "FINSIDE", "name": "a", "url_private": f"https://127.0.0.1:{self.slack.server_port}/a"}
+        archive = self.archive("inside", [inside])
+        self.assertIn("not on the public internet", parley("import", archive, code=1))
+        self.assertEqual(self.slack.connections, 0)
+        self.assertIn("not in the archive: 1", helper("import", archive, "--no-download"))
+
+
+class Links(unittest.TestCase):
+    PAGE = "https://chat.example"
+
+    @staticmethod
+    def link(chat: str, second: int, query: str = "") -> str:
+        return f"https://corp.slack.com/archives/{chat}/p{THEN + second}250100{query}"
+
+    @staticmethod
+    def shown(user: User, chat: str) -> list[dict[str, Any]]:
+        return [event.get("e", event)["b"] for event in user.events(chat, fold=True) if event["k"] == "msg"]
+
+    def test_links_lead_to_the_imported_messages_and_channels(self) -> None:
+        link, root = self.link, f"{THEN + 1}.250100"
+        reply = link("Clate", 2, f"?thread_ts={root}&amp;cid=Clate")
+        lost, code = link("Clate", 99), f"`{link('Cearly', 1)}`"
+        archive = zipped("links.zip", {
+            **slack("ln", channels=[{"id": f"C{name}", "name": name, "members": ["Ulna"]} for name in ("early", "late")],
+                    groups=[{"id": "Ghush", "name": "hush", "members": ["Ulna"]}]),
+            "early/2017-07-14.json": [
+                said("Ulna", 1, "<#Clate|old-name>, <#Ghush|hush>, <#Cnone|none>", reactions=[
+                    {"name": "+1", "users": ["Ulnb"]}]),
+                said("Ulna", 3, f"<{link('Cearly', 1)}>. {code} <{lost}>"),
+                said("Ulna", 4, f"<{reply}|that> in <#Clate>"),
+                said("Ulna", 5, f"<{link('Cearly', 6)}>", edited={"ts": f"{THEN + 7}.0"}),
+                said("Ulna", 6, "<https://corp.slack.com/archives/Clate>")],
+            "late/2017-07-14.json": [said("Ulna", 1, "root"), said("Ulna", 2, "reply", thread_ts=root),
+                                     said("Ulna", 7, f"<{link('Cearly', 3)}>")]})
+        remarks = json.loads(parley("import", archive, "--url", self.PAGE, "--json"))["remarks"]
+        self.assertEqual([remark["first"] for remark in remarks], [lost, "Cnone"])
+        alice = User.named("alice ln")
+        early, late, hush = (alice.chats()[name]["c"] for name in ("early", "late", "hush"))
+        to_early, to_late = (f"{self.PAGE}/#chat={chat}" for chat in (early, late))
+        self.assertEqual(self.shown(alice, early), [
+            {"text": "#late, #hush, #none", "channels": [{"c": late, "name": "late"}, {"c": hush, "name": "hush"}]},
+            {"text": f"{to_early}&s=1. {code} {lost}"},
+            {"text": f"[that]({to_late}&th=1&s=2) in #late", "channels": [{"c": late, "name": "late"}],
+             "link_only": True},
+            {"text": f"{to_early}&s=7"}, {"text": to_late}])
+        self.assertEqual(self.shown(alice, late)[-1], {"text": f"{to_early}&s=3"})
+        relinked = alice.events(early, fold=True)[2]
+        self.assertEqual(relinked["b"]["text"], relinked["e"]["b"]["text"], 'or the client shows "(edited)"')
+        self.assertEqual(alice.chats()["early"]["unread"], 0)
+        before = alice.events(early)
+        parley("import", archive)
+        self.assertEqual(alice.events(early), before)
+
+    def test_a_later_import_repairs_links_but_keeps_what_was_changed_here(self) -> None:
+        def archive(**days: list[dict[str, Any]]) -> Path:
+            channels = [{"id": f"C{name}", "name": name, "members": ["Urea"]} for name in ("from", "to")]
+            return zipped("relink.zip", {**slack("re", channels=channels),
+                                         **{f"{name.strip('_')}/2017-07-14.json": day for name, day in days.items()}})
+
+        sources = [said("Urea", 10 + i, f"<{self.link('Cto', 1)}>") for i in range(3)]
+        helper("import", archive(from_=sources))
+        alice = User.named("alice re")
+        source, target = (alice.chats()[name]["c"] for name in ("from", "to"))
+        alice.send(source, k="edit", re=2, text=f"mine {self.link('Cto', 1)}")
+        alice.send(source, k="del", re=3)
+        alice.send(target, "written here")
+        helper("import", archive(to=[said("Urea", 1, "the target")]))
+        self.assertIn("cannot be changed here: 1", parley("import", archive(from_=sources), "--url", self.PAGE))
+        self.assertEqual([(event["re"], event["b"]["text"]) for event in alice.events(source) if event["k"] == "edit"],
+                         [(2, f"mine {self.link('Cto', 1)}"), (1, f"{self.PAGE}/#chat={target}&s=2")])
+
+    def test_a_link_follows_a_channel_that_is_merged_or_replaced(self) -> None:
+        merged = User("dave").ask("chat.new", key="lobby", title="lobby", settings={"join": "open", "history": "all"})["c"]
+        helper("org", "profile", "--channels", merged)
+        self.addCleanup(helper, "org", "profile", "--channels", "none")
+        archive = zipped("merged.zip", {
+            **slack("mg", channels=[{"id": f"C{name}", "name": name, "members": ["Umga"]} for name in ("side", "lobby")]),
+            "side/2017-07-14.json": [said("Umga", 1, "<#Clobby> <#Cside>")]})
+        for options in (), ("--replace", "side"):
+            helper("import", archive, *options)
+            alice = User.named("alice mg")
+            side = alice.chats()["side"]["c"]
+            self.assertEqual([channel["c"] for channel in self.shown(alice, side)[0]["channels"]], [merged, side])
+
+
+class UnusedFields(unittest.TestCase):
+    def test_fields_that_nothing_reads_are_counted_at_any_depth(self) -> None:
+        export = slack("uf", channels=[{"id": "Cuf", "name": "uf", "is_general": True,
+                                        "pins": [{"id": f"{THEN}.250100", "user": "Uufa"}]}])
+        export["users.json"][0]["profile"] |= {"phone": "1", "skype": ""}
+        block = {"type": "section", "text": {"type": "mrkdwn", "text": "hi", "sparkle": True}}
+        day = [said("Uufa", i, "hi", blocks=[block], new={"a": 1}, mrkdwn=True) for i in range(2)]
+        archive = zipped("uf.zip", {**export, "uf/2017-07-14.json": [*day, {"subtype": "channel_join", "inviter": "U"}]})
+        result = json.loads(parley("import", archive, "--dry-run", "--json", "--report", WORK / "uf.csv"))
+        self.assertEqual(result["unused_fields"], {"user.profile.phone": 1, "chat.is_general": 1, "message.type": 2,
+                                                   "message.blocks.text.sparkle": 2, "message.new": 2})
+        self.assertIn('"unused field","","message.new","uf/2017-07-14.json",1,"2"', (WORK / "uf.csv").read_text())
 
 
 class Zips(unittest.TestCase):

@@ -26,6 +26,7 @@ else:
     PORT = int(_reservation.stdout.readline())
 
 os.environ.pop("PARLEY_NODES", None)
+os.environ.pop("PARLEY_SLACK_TOKEN", None)
 os.environ["PARLEY_CONFIG"] = os.devnull  # The machine may have a real cluster in /etc/parley.
 # A report in its own file is found even if the test discards the output or deletes the daemon's log.
 for _options in "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS":
