@@ -240,7 +240,7 @@ static void add_record(struct scan_state *reading, const struct record_view *rec
                  ? body_hash(record)
                  : 0,
              record->kind == EVENT_EDIT ? payload_number(record, IMPORTED_EDITED) : 0,
-             plan->import->has_links && imported ? links_left(record->payload) : 0);
+             plan->import->has_links ? links_left(record->payload) : 0);
     if (has_files) add_files(plan->stage, record, at_ms);
     if (message && erased) add_deleted(reading, record->seq, at_ms);
     if (message && !clamped && at_ms <= record->time_ms && plan->applied.version == 0 &&

@@ -428,7 +428,7 @@ class Links(unittest.TestCase):
             **slack("mg", channels=[{"id": f"C{name}", "name": name, "members": ["Umga"]} for name in ("side", "lobby")]),
             "side/2017-07-14.json": [said("Umga", 1, "<#Clobby> <#Cside>")]})
         for options in (), ("--replace", "side"):
-            helper("import", archive, *options)
+            parley("import", archive, *options)
             alice = User.named("alice mg")
             side = alice.chats()["side"]["c"]
             self.assertEqual([channel["c"] for channel in self.shown(alice, side)[0]["channels"]], [merged, side])
