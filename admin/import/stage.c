@@ -133,8 +133,9 @@ void stage_open(struct stage *stage)
 {
     *stage = (struct stage){0};
     /* That VFS encrypts a temporary file with a random key. */
-    stage->err = sql_err(sqlite3_open_v2("", &stage->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE,
-                                         wipe_vfs(true)));
+    stage->err = sql_err(sqlite3_open_v2(
+        "", &stage->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX,
+        wipe_vfs(true)));
     if (stage->err == 0) stage->err = sql_run(stage->db, TABLES);
 }
 
