@@ -12,8 +12,6 @@ target_sources(parley PRIVATE
   events.c
   fields.c
   followers.c
-  from_mattermost.c
-  from_slack.c
   import.c
   json_split.c
   later/account_access.c
@@ -21,19 +19,21 @@ target_sources(parley PRIVATE
   later/usernames.c
   links.c
   locate.c
-  markup.c
   members.c
   name_conflict.c
   original_times.c
   owners.c
-  slack_messages.c
   photos.c
   plan.c
   preferences.c
   provided.c
-  recognize.c
   replace.c
   report.c
+  sources/from_mattermost.c
+  sources/from_slack.c
+  sources/markup.c
+  sources/recognize.c
+  sources/slack_messages.c
   stage.c
   stored.c
   values.c

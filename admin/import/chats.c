@@ -276,6 +276,26 @@ static int import_chat(struct imported_chat *chat)
     return skip_chat(chat, &plan, "chats that exist already, with other messages");
 }
 
+/* Find the ids of all channels, so that a link can name one that is not written yet. */
+static int locate_channels(struct import *import)
+{
+    const struct task_block *mark = task_mark(import->task);
+    sqlite3_stmt *row = chats_select(&import->stage);
+    int err = 0;
+    for (; err == 0 && stage_row(&import->stage, row); task_free_since(import->task, mark)) {
+        struct imported_chat chat = chat_of(import, row);
+        if (!chat.titled) continue;
+        err = chat_locate(&chat);
+        if (err == 0 && import->replace_key != nullptr && slice_is(chat.id, import->replace_id))
+            chat.id = chat_group_id(&chat, chat.generation + 1);
+        else if (err == 0 && !chat.exists)
+            err = name_conflict_predict(&chat);
+        if (err == 0) links_set_chat_id(&import->stage, chat.key, chat.id);
+        output_progress("looking for the channels that messages link to");
+    }
+    return err;
+}
+
 static int relink_chat(struct imported_chat *chat)
 {
     struct plan plan = plan_of(chat);
@@ -327,7 +347,7 @@ static void skip_unlisted(struct stage *stage)
 int chats_write(struct import *import)
 {
     const struct task_block *mark = task_mark(import->task);
-    int err = import->has_links ? links_locate_channels(import) : 0;
+    int err = import->has_links ? locate_channels(import) : 0;
     sqlite3_stmt *row = chats_select(&import->stage);
     while (err == 0 && stage_row(&import->stage, row)) {
         struct imported_chat chat = chat_of(import, row);

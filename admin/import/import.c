@@ -106,7 +106,7 @@ static int stage_fail(const struct import *import)
 /* Add the files of --files, or of earlier downloads. The first download creates the folder. */
 static int add_folder(struct import *import, const struct import_options *options)
 {
-    bool slack = import->source == &SOURCE_SLACK, named = options->files[0] != '\0';
+    bool slack = import->source->is_slack, named = options->files[0] != '\0';
     char *archive = realpath(import->archive.path, NULL);
     struct buf folder = {0};
     buf_printf(&folder, "%s%s%c", named ? options->files : archive ?: import->archive.path,
@@ -156,7 +156,7 @@ static int check_cluster(struct import *import, const struct import_options *opt
 
 static int download(struct import *import)
 {
-    int rv = import->source == &SOURCE_SLACK ? emoji_read_slack(import) : 0;
+    int rv = import->source->is_slack ? emoji_read_slack(import) : 0;
     if (rv == 0 && import->downloads) rv = download_missing(import);
     return rv == 0 && import->stage.err != 0 ? stage_fail(import) : rv;
 }

@@ -1,7 +1,7 @@
 /* admin/import/import.h -- the state and functions that the files of `parley import` share.
  *
  * An import has these steps:
- *   1. recognize.c detects the archive's format.
+ *   1. sources/recognize.c detects the archive's format.
  *   2. The reader for that format (source.h) parses it into a staging database (stage.h).
  *   3. accounts.c and erased.c match the archive's users to accounts.
  *   4. download.c fetches the files and images of a Slack export.

@@ -1,7 +1,6 @@
 /* admin/import/links.c -- see links.h. */
 #include "admin/import/links.h"
 
-#include "admin/import/chat.h"
 #include "chatd/proto/out.h"
 #include "chatd/slack/document.h"
 #include "chatd/slack/markdown.h"
@@ -99,8 +98,8 @@ static bool next_link(struct import *import, struct slice text, size_t *at,
         (void)slice_split(&path, '/');
         (void)slice_split(&path, '/');
         struct slice host = slice_split(&path, '/');
-        if (import->source == &SOURCE_SLACK ? parse_slack(host, path, link)
-                                            : parse_mattermost(import, path, link))
+        if (import->source->is_slack ? parse_slack(host, path, link)
+                                     : parse_mattermost(import, path, link))
             return true;
     }
     return false;
@@ -136,28 +135,9 @@ bool links_find_targets(struct import *import)
     return found;
 }
 
-static void set_chat_id(struct stage *stage, const char *key, struct slice id)
+void links_set_chat_id(struct stage *stage, const char *key, struct slice id)
 {
     stage_do(stage, "UPDATE chats SET id = ? WHERE key = ?", "bs", id, key);
-}
-
-int links_locate_channels(struct import *import)
-{
-    const struct task_block *mark = task_mark(import->task);
-    sqlite3_stmt *row = chats_select(&import->stage);
-    int err = 0;
-    for (; err == 0 && stage_row(&import->stage, row); task_free_since(import->task, mark)) {
-        struct imported_chat chat = chat_of(import, row);
-        if (!chat.titled) continue;
-        err = chat_locate(&chat);
-        if (err == 0 && import->replace_key != nullptr && slice_is(chat.id, import->replace_id))
-            chat.id = chat_group_id(&chat, chat.generation + 1);
-        else if (err == 0 && !chat.exists)
-            err = name_conflict_predict(&chat);
-        if (err == 0) set_chat_id(&import->stage, chat.key, chat.id);
-        output_progress("looking for the channels that messages link to");
-    }
-    return err;
 }
 
 /* ---- replacing links ---- */
@@ -258,7 +238,7 @@ void links_write_channels(struct stage *stage, struct slice text, const char *ke
  * the message may be split elsewhere. */
 void links_note_chat(struct plan *plan)
 {
-    set_chat_id(plan->stage, plan->key, plan->chat);
+    links_set_chat_id(plan->stage, plan->key, plan->chat);
     locate_targets(plan, nullptr);
     stage_do(plan->stage,
              "INSERT INTO linking SELECT ?1, event, p.seq, p.user,"

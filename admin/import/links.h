@@ -15,9 +15,8 @@
 /* Fill the table `targets` with the messages that the staged text links to. Returns whether any URL
  * leads into the archive, in which case import->page must be set. */
 bool links_find_targets(struct import *import);
-/* Set chats.id for the channels, so that links can name a channel before it is written. Returns 0
- * or an ERR_*. */
-MUST_CHECK int links_locate_channels(struct import *import);
+/* Make links to the staged chat `key` lead to the chat `id`. */
+void links_set_chat_id(struct stage *stage, const char *key, struct slice id);
 
 /* Append `text` with the URLs replaced whose targets are known. Returns links_left of the result.
  */

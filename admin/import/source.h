@@ -11,6 +11,7 @@ struct source {
     const char *name; /* User and chat ids are derived from this, so never change it. */
     /* The keys of users and chats are globally unique, not just unique within one server. */
     bool unique_keys;
+    bool is_slack; /* Links have Slack's form, and files are downloaded. */
     /* Stage the whole archive. Returns 0, or prints an error and returns an exit code. */
     int (*read)(struct archive *archive);
 };

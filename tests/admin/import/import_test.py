@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from kit import (BUILD, TESTED, WORK, User, as_bytes, cli, command, direct, helper, main, parley, post, request, unpacked,
-                 until, zipped)
+from kit import (BUILD, TESTED, WORK, User, as_bytes, cli, command, direct, helper, main, parley, post, request,
+                 unpacked, until, zipped)
 from slack_mock import EMOJI_LIST, TOKEN, SlackMock
 
 THEN = 1500000000  # Seconds.
@@ -216,7 +216,8 @@ class Mattermost(unittest.TestCase):
                 ("direct_post", {"channel_members": ["ann4"], "user": "ann4", "create_at": THEN * 1000,
                                  "message": f"~ops `~ops` ~no https://mm.example/t4/channels/ops {permalink}"})]
         lines = [{"type": "version", "version": 1}, *({"type": kind, kind: row} for kind, row in rows)]
-        archive = zipped("four.zip", {"import.jsonl": "\n".join(map(json.dumps, lines)).encode(), "data/ann.jpg": photo})
+        archive = zipped("four.zip", {"import.jsonl": "\n".join(map(json.dumps, lines)).encode(),
+                                      "data/ann.jpg": photo})
         result = json.loads(parley("import", archive, "--json", "--url", "https://chat.example"))
         self.assertEqual(result["unused_fields"], {"user.locale": 1, "user.teams.channels.notify_props.mobile": 1})
         self.assertIn(permalink, [remark["first"] for remark in result["remarks"]])
@@ -372,7 +373,8 @@ class Links(unittest.TestCase):
         reply = link("Clate", 2, f"?thread_ts={root}&amp;cid=Clate")
         lost, code = link("Clate", 99), f"`{link('Cearly', 1)}`"
         archive = zipped("links.zip", {
-            **slack("ln", channels=[{"id": f"C{name}", "name": name, "members": ["Ulna"]} for name in ("early", "late")],
+            **slack("ln", channels=[{"id": f"C{name}", "name": name, "members": ["Ulna"]}
+                                    for name in ("early", "late")],
                     groups=[{"id": "Ghush", "name": "hush", "members": ["Ulna"]}]),
             "early/2017-07-14.json": [
                 said("Ulna", 1, "<#Clate|old-name>, <#Ghush|hush>, <#Cnone|none>", reactions=[
@@ -421,11 +423,13 @@ class Links(unittest.TestCase):
                          [(2, f"mine {self.link('Cto', 1)}"), (1, f"{self.PAGE}/#chat={target}&s=2")])
 
     def test_a_link_follows_a_channel_that_is_merged_or_replaced(self) -> None:
-        merged = User("dave").ask("chat.new", key="lobby", title="lobby", settings={"join": "open", "history": "all"})["c"]
+        settings = {"join": "open", "history": "all"}
+        merged = User("dave").ask("chat.new", key="lobby", title="lobby", settings=settings)["c"]
         helper("org", "profile", "--channels", merged)
         self.addCleanup(helper, "org", "profile", "--channels", "none")
         archive = zipped("merged.zip", {
-            **slack("mg", channels=[{"id": f"C{name}", "name": name, "members": ["Umga"]} for name in ("side", "lobby")]),
+            **slack("mg", channels=[{"id": f"C{name}", "name": name, "members": ["Umga"]}
+                                    for name in ("side", "lobby")]),
             "side/2017-07-14.json": [said("Umga", 1, "<#Clobby> <#Cside>")]})
         for options in (), ("--replace", "side"):
             parley("import", archive, *options)
@@ -441,7 +445,8 @@ class UnusedFields(unittest.TestCase):
         export["users.json"][0]["profile"] |= {"phone": "1", "skype": ""}
         block = {"type": "section", "text": {"type": "mrkdwn", "text": "hi", "sparkle": True}}
         day = [said("Uufa", i, "hi", blocks=[block], new={"a": 1}, mrkdwn=True) for i in range(2)]
-        archive = zipped("uf.zip", {**export, "uf/2017-07-14.json": [*day, {"subtype": "channel_join", "inviter": "U"}]})
+        day.append({"subtype": "channel_join", "inviter": "U"})  # It is reported as a whole.
+        archive = zipped("uf.zip", {**export, "uf/2017-07-14.json": day})
         result = json.loads(parley("import", archive, "--dry-run", "--json", "--report", WORK / "uf.csv"))
         self.assertEqual(result["unused_fields"], {"user.profile.phone": 1, "chat.is_general": 1, "message.type": 2,
                                                    "message.blocks.text.sparkle": 2, "message.new": 2})

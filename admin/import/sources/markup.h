@@ -1,9 +1,9 @@
-/* admin/import/markup.h -- converts a message to Parley's Markdown (see chatd/slack/convert.h),
- * resolving mentions to the names of the archive's users and channels.
+/* admin/import/sources/markup.h -- converts a message to Parley's Markdown (see
+ * chatd/slack/convert.h), resolving mentions to the names of the archive's users and channels.
  *
  * Borrows: every argument until return. Thread: not thread-safe. */
-#ifndef ADMIN_IMPORT_MARKUP_H_
-#define ADMIN_IMPORT_MARKUP_H_
+#ifndef ADMIN_IMPORT_SOURCES_MARKUP_H_
+#define ADMIN_IMPORT_SOURCES_MARKUP_H_
 
 #include "admin/import/stage.h"
 
@@ -14,4 +14,4 @@ void markup_slack(struct stage *stage, json_t *message, struct buf *out,
 void markup_mattermost(struct stage *stage, json_t *post, struct buf *out,
                        const struct staged_message *staged);
 
-#endif /* ADMIN_IMPORT_MARKUP_H_ */
+#endif /* ADMIN_IMPORT_SOURCES_MARKUP_H_ */

@@ -1,4 +1,4 @@
-/* admin/import/from_mattermost.c -- read Mattermost's bulk export.
+/* admin/import/sources/from_mattermost.c -- read Mattermost's bulk export.
  *
  * The export is one JSON Lines file. Each line is {"type": T, T: {...}}: the version, teams,
  * channels, users, then posts with their replies. Attachments are under data/. A user's key is the
@@ -6,9 +6,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "admin/import/markup.h"
 #include "admin/import/owners.h"
 #include "admin/import/source.h"
+#include "admin/import/sources/markup.h"
 #include "admin/import/values.h"
 #include "chatd/proto/json.h"
 #include "chatd/slack/emoji.h"

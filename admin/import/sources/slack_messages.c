@@ -1,13 +1,13 @@
-/* admin/import/slack_messages.c -- see slack_messages.h.
+/* admin/import/sources/slack_messages.c -- see slack_messages.h.
  *
  * Each message is staged with its Slack timestamp, `ts`, as its key. */
-#include "admin/import/slack_messages.h"
+#include "admin/import/sources/slack_messages.h"
 
 #include <stdlib.h>
 
-#include "admin/import/markup.h"
 #include "admin/import/owners.h"
 #include "admin/import/source.h"
+#include "admin/import/sources/markup.h"
 #include "chatd/proto/json.h"
 #include "chatd/slack/emoji.h"
 #include "chatd/slack/markdown.h"

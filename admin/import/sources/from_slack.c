@@ -1,4 +1,4 @@
-/* admin/import/from_slack.c -- read a Slack export.
+/* admin/import/sources/from_slack.c -- read a Slack export.
  *
  * The export has users.json, a list file for each kind of chat, and a folder per chat with one
  * message file per day. It contains the URLs of attachments, but not their contents. Attachments
@@ -11,8 +11,8 @@
 #include <stdlib.h>
 
 #include "admin/import/owners.h"
-#include "admin/import/slack_messages.h"
 #include "admin/import/source.h"
+#include "admin/import/sources/slack_messages.h"
 #include "admin/import/values.h"
 #include "chatd/proto/json.h"
 #include "chatd/slack/convert.h"
@@ -413,4 +413,5 @@ static int read_export(struct archive *archive)
     return rv;
 }
 
-const struct source SOURCE_SLACK = {.name = "Slack", .unique_keys = true, .read = read_export};
+const struct source SOURCE_SLACK = {
+    .name = "Slack", .unique_keys = true, .is_slack = true, .read = read_export};

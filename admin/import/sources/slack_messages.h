@@ -1,9 +1,9 @@
-/* admin/import/slack_messages.h -- stage the messages in a Slack export's daily files, with their
- * authors, attachments, reactions and pins.
+/* admin/import/sources/slack_messages.h -- stage the messages in a Slack export's daily files, with
+ * their authors, attachments, reactions and pins.
  *
  * Thread: not thread-safe. */
-#ifndef ADMIN_IMPORT_SLACK_MESSAGES_H_
-#define ADMIN_IMPORT_SLACK_MESSAGES_H_
+#ifndef ADMIN_IMPORT_SOURCES_SLACK_MESSAGES_H_
+#define ADMIN_IMPORT_SOURCES_SLACK_MESSAGES_H_
 
 #include "admin/import/archive.h"
 
@@ -30,4 +30,4 @@ static inline bool is_true(const json_t *object, const char *key)
     return json_is_true(json_object_get(object, key));
 }
 
-#endif /* ADMIN_IMPORT_SLACK_MESSAGES_H_ */
+#endif /* ADMIN_IMPORT_SOURCES_SLACK_MESSAGES_H_ */

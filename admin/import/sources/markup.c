@@ -1,5 +1,5 @@
-/* admin/import/markup.c -- see markup.h. */
-#include "admin/import/markup.h"
+/* admin/import/sources/markup.c -- see markup.h. */
+#include "admin/import/sources/markup.h"
 
 #include "admin/import/links.h"
 #include "chatd/db/chat_codec.h"

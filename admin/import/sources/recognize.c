@@ -1,4 +1,5 @@
-/* admin/import/recognize.c -- find the export in an archive, and detect its format: see source.h.
+/* admin/import/sources/recognize.c -- find the export in an archive, and detect its format: see
+ * source.h.
  *
  * The names of the archive and of the folders around the export do not matter. A Slack export is
  * recognized by its file names, such as users.json. A Mattermost export is a file with any name
