@@ -1,16 +1,13 @@
-/* admin/import/slack_messages.h -- stage the messages in a Slack export's daily files, with their
- * authors, attachments, reactions and pins.
+/* admin/import/sources/slack_messages.h -- stage the messages in a Slack export's daily files, with
+ * their authors, attachments, reactions and pins.
  *
  * Thread: not thread-safe. */
-#ifndef ADMIN_IMPORT_SLACK_MESSAGES_H_
-#define ADMIN_IMPORT_SLACK_MESSAGES_H_
+#ifndef ADMIN_IMPORT_SOURCES_SLACK_MESSAGES_H_
+#define ADMIN_IMPORT_SOURCES_SLACK_MESSAGES_H_
 
 #include "admin/import/archive.h"
 
-/* Each attachment is also listed in the `entries` table under this prefix plus its Slack file
- * id. */
-#define SLACK_FILE_BY_ID "/file/"
-
+#define SLACK_ID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define SLACKBOT "USLACKBOT" /* Its user id in every workspace. */
 
 struct slack_chat {
@@ -33,4 +30,4 @@ static inline bool is_true(const json_t *object, const char *key)
     return json_is_true(json_object_get(object, key));
 }
 
-#endif /* ADMIN_IMPORT_SLACK_MESSAGES_H_ */
+#endif /* ADMIN_IMPORT_SOURCES_SLACK_MESSAGES_H_ */
