@@ -32,13 +32,14 @@ static void put_prefix(struct document *doc, unsigned flags)
 }
 
 /* Return the length of the invisible character at offset `i`, or 0 if there is none. This includes
- * word joiners, which must be dropped because the renderer would treat them as escapes. */
+ * the renderer's escapes and boundaries, with which plain text could otherwise become markup. */
 static size_t invisible_bytes(struct slice text, size_t i, unsigned flags)
 {
     unsigned char c = (unsigned char)byte_at(text, i);
     if (c < ' ' || c == 0x7f) return c != '\t';
-    bool joiner = c == 0xe2 && slice_starts(slice_from(text, i), MARKDOWN_ESCAPE);
-    return joiner && !(flags & DOC_RAW) ? strlen(MARKDOWN_ESCAPE) : 0;
+    bool special = c == 0xe2 && (slice_starts(slice_from(text, i), MARKDOWN_ESCAPE) ||
+                                 slice_starts(slice_from(text, i), MARKDOWN_BOUNDARY));
+    return special && !(flags & DOC_RAW) ? strlen(MARKDOWN_ESCAPE) : 0;
 }
 
 void doc_text(struct document *doc, struct slice text, unsigned flags)
