@@ -140,8 +140,8 @@ int mention_online(struct task *task, struct send *send, struct fault *fault)
     bulk->flagged = true;
     bool fits = bulk_mentions_fit(bulk, send->payload.len, reply);
     send->mentions.all = !fits;
-    /* A webhook or a scheduled message has nobody to rephrase it, so it mentions everybody. */
-    if (fits || send->sender.internal) return 0;
+    /* A bot or a scheduled message has nobody to rephrase it, so it mentions everybody. */
+    if (fits || send->sender.internal || id_is_bot(send_user(send))) return 0;
     return fault_set(fault, FAULT_BIG,
                      "%u members are online, too many for one message: mention everyone instead",
                      bulk->count);

@@ -211,7 +211,8 @@ const struct op_row SEND_OPS[] = {
                   "the users that a `msg` mentions; each mention is counted in the mentioned "
                   "user's inbox. `@all` and `@here` mention everybody, and `@online` the members "
                   "who are connected; see [Mentions](PROTOCOL.md#mentions). In a thread, they "
-                  "need `broadcast`. In groups of over 100 members, only owners and admins may use "
+                  "need `broadcast`. In groups of over 100 members, only owners, admins and bots "
+                  "may use "
                   "them. "
                   "`@group:HANDLE` mentions a user group. In an `edit`, it replaces the message's "
                   "`ment`",

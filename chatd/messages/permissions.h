@@ -10,7 +10,7 @@
 /* The lowest role that may send an event of this kind. EVENT_NONE is `void`. */
 const struct permission *send_permission(enum event_kind kind);
 
-/* In a larger group, only owners and admins may mention everybody. */
+/* In a larger group, only owners, admins and bots may mention everybody. */
 enum { MENTION_ALL_MEMBERS_MAX = 100 };
 bool may_mention_all(enum role role, size_t members_count);
 

@@ -287,19 +287,12 @@ static void look_up(struct task *task, struct send *send)
 
 /* ---- checks against the cached chat state ---- */
 
-/* Whether the server is sending for a webhook. A webhook's message contains mentions only if an
- * admin has allowed them, so the limit on mentioning everybody does not apply. */
-static bool is_from_webhook(const struct send *send)
-{
-    return id_is_bot(send_user(send)) &&
-           send->call.session->access.credential.kind == CREDENTIAL_NONE;
-}
-
-/* Enforce slow mode and the limit on mentioning everybody. Owners and admins are exempt. */
+/* Enforce slow mode and the limit on mentioning everybody. Owners and admins are exempt. Bots are
+ * exempt from the latter, because alerts must reach a large channel too. */
 static int check_limits(struct send *send, struct room *room, struct fault *fault)
 {
     bool denied = send->mentions.all && !may_mention_all(send->sender.role, room->members_count) &&
-                  !is_from_webhook(send);
+                  !id_is_bot(send_user(send));
     if (denied && (send->thread != 0 || send->kind == EVENT_EDIT))
         send->mentions.all = false; /* Accept the event, and ignore the mention. */
     else if (denied)
