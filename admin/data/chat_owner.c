@@ -66,6 +66,8 @@ static int change_owner(struct cli *cli, const char *chat, const char *user, con
     if (err == ERR_NO_STREAM) return cli_fail(EXIT_FAILED, "%s: no such channel", chat);
     if (err == 0) err = rank_is_deactivated(task, slice_str(user), &deactivated);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", chat, err_text(err));
+    if (id_is_bot(slice_str(user)))
+        return cli_fail(EXIT_FAILED, "%s is a bot: choose a person", name);
     if (deactivated)
         return cli_fail(EXIT_FAILED, "%s is deactivated: choose an active member", name);
 

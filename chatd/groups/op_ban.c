@@ -18,7 +18,7 @@ static bool is_banned(struct room *room, struct slice user)
 /* ---- chat.ban ---- */
 
 /* Kick `bot` if its owner is being banned, because the owner could use the bot's token to keep
- * reading the group. Skip webhooks, because they cannot read and are suspended anyway. A bot also
+ * reading the group. Skip webhooks, because they cannot read, and the ban suspends them. A bot also
  * stays if its role is at least as high as the caller's. */
 static int kick_if_owned(struct rpc *rpc, const struct change *change, struct slice bot)
 {

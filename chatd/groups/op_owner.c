@@ -4,7 +4,9 @@
  * erased (which ends the membership), an admin of the group or an administrator of the organization
  * may do so instead. Deactivation is stored in the owner's user stream, which a transaction on the
  * chat cannot check. It is therefore read first, and the transaction requires that the owner has
- * not changed since. */
+ * not changed since.
+ *
+ * Ownership passes only to people. A bot that has created a group counts as a deactivated owner. */
 #include "chatd/db/audit.h"
 #include "chatd/db/rank.h"
 #include "chatd/groups/group_txn.h"
@@ -38,11 +40,11 @@ static int look_up(struct rpc *rpc, struct takeover *takeover, struct slice owne
     return err != 0 ? err : CHANGE_RECHECK;
 }
 
-/* Return whether the group has no owner, or a deactivated one. A user who became the owner after
- * `look_up` ran is assumed to be active. */
+/* Return whether the group has no owner, a deactivated one, or a bot. A user who became the owner
+ * after `look_up` ran is assumed to be active. */
 static bool owner_gone(const struct takeover *takeover, const struct room *room)
 {
-    return room->members.owner == NULL ||
+    return room->members.owner == NULL || id_is_bot(owner_of(room)) ||
            (takeover->owner_deactivated && slice_equal(owner_of(room), takeover->owner));
 }
 
@@ -66,6 +68,7 @@ static int check_owner(struct rpc *rpc, struct change *change, struct room *room
         return rpc_fail(
             rpc, FAULT_DENIED,
             "only the owner can transfer ownership, unless their account is deactivated");
+    if (id_is_bot(successor)) return rpc_bad_field(rpc, "user", "must be a person, not a bot");
     err = change_check_members(rpc, change);
     if (err != 0) return err;
     if (takeover->successor_erased) return change_refuse_erased(rpc, successor);
@@ -121,11 +124,12 @@ const struct op_row OWNER_OPS[] = {
      .allow = ALLOW_GROUP_ADMINS("only the owner can transfer ownership"),
      .does = "Transfers the ownership of a group to a member, and makes the former owner an admin. "
              "Normally only the owner may do this. If the owner's account is deactivated or "
-             "erased, ownership can also be transferred by administrators of the organization and "
+             "erased, or is a bot, ownership can also be transferred by administrators of the "
+             "organization and "
              "by the group's admins. In that case, an admin may make themselves the owner. An "
              "administrator outside a private group gets 404 while it has an active owner, and so "
              "also when repeating a transfer.",
-     .fields = FIELDS(GROUP_FIELD, REQUIRED("user", USER, "the new owner")),
+     .fields = FIELDS(GROUP_FIELD, REQUIRED("user", USER, "the new owner, who must not be a bot")),
      .answers = CHANGE_ANSWERS,
      .example = "{\"c\":\"<GROUP>\",\"user\":\"<USER>\"}",
      .answer = "{\"seq\":6}"},

@@ -216,7 +216,7 @@ export default {
                 people.filter((u) => chat.members.has(u)),
                 people,
             );
-            const vacant = !owner || owner.deactivated || owner.removed;
+            const vacant = !owner || owner.deactivated || owner.isProgram;
             const user = t.random.chance(0.25)
                 ? t.choose.orgAdmin()
                 : t.choose.actorIn(chat, vacant || t.random.chance(0.3) ? 'admin' : 'owner');
