@@ -1,13 +1,32 @@
 /* admin/users/bot_list.c -- parley bot list. */
+#include "admin/cli/dates.h"
 #include "admin/users/bot_setup.h"
 #include "admin/users/user_format.h"
+#include "chatd/bots/relay.h"
 #include "chatd/health/facts.h"
+#include "chatd/proto/json.h"
 
 enum { PAGE_BOTS = 100 };
 
+/* If an outgoing webhook of the bot is failing, add that to `json`, and return a note. */
+static const char *failure_note(struct task *task, json_t *failing, const char *bot, json_t *json)
+{
+    char date[DATE_TEXT_BYTES];
+    const char *id;
+    const json_t *webhook;
+    json_object_foreach(failing, id, webhook)
+    {
+        if (!json_is_text(json_object_get(webhook, "bot"), bot)) continue;
+        int64_t since_ms = health_number(webhook, "since_ms");
+        json_object_set_new(json, "failing", json_integer(since_ms));
+        return task_format(task, " (failing since %s)", date_text(since_ms, date)).data;
+    }
+    return "";
+}
+
 /* Add the next bots of the scan to the table. Returns how many were read, or an ERR_*. */
 static int list_page(struct cli_link *link, struct db_scan *scan, const json_t *suspended,
-                     struct output_table *table)
+                     json_t *failing, struct output_table *table)
 {
     struct person_view bots[PAGE_BOTS] = {0};
     unsigned count = 0;
@@ -27,9 +46,10 @@ static int list_page(struct cli_link *link, struct db_scan *scan, const json_t *
         bool stopped = json_object_get(suspended, bot->id) != NULL;
         if (stopped) json_object_set(json, "suspended", json_true());
         bool has_limits = bot_describe_limits(&limited, json, limits)[0] != '\0';
-        output_row(table, json, "%s\t%s\t%s%s%s%s%s", bot->name, bot->id, user_last_seen(bot, seen),
-                   stopped ? " (suspended)" : "", has_limits ? " (token: " : "", limits,
-                   has_limits ? ")" : "");
+        const char *failure = failure_note(link->task, failing, bot->id, json);
+        output_row(table, json, "%s\t%s\t%s%s%s%s%s%s", bot->name, bot->id,
+                   user_last_seen(bot, seen), stopped ? " (suspended)" : "", failure,
+                   has_limits ? " (token: " : "", limits, has_limits ? ")" : "");
     }
     people_free(bots, count);
     return err != 0 ? err : (int)count;
@@ -40,8 +60,9 @@ static int run(struct cli *cli)
     struct output_table table = {0};
     int rv = cli_connect(cli);
     if (rv != 0) return rv;
-    json_t *report;
+    json_t *report, *failing = NULL;
     int err = health_report_read(cli->link->task, REPORT_SUSPENDED_BOTS, &report);
+    if (err == 0) err = relays_failing(cli->link->task, 0, &failing);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s", err_text(err));
     /* The user directory has one entry per bot, keyed by id, so scan for the prefix of bot ids. */
     struct db_scan *scan =
@@ -51,7 +72,7 @@ static int run(struct cli *cli)
     output_row(&table, NULL, "name\tid\tlast seen");
     int count = PAGE_BOTS;
     while (count == PAGE_BOTS)
-        count = list_page(cli->link, scan, json_object_get(report, "found"), &table);
+        count = list_page(cli->link, scan, json_object_get(report, "found"), failing, &table);
     output_table_print(&table);
     return count >= 0 ? EXIT_FINE : cli_fail(EXIT_FAILED, "%s", err_text(count));
 }

@@ -32,7 +32,8 @@ struct bot_options {
         unsigned count;
     } groups;
     const char *to, *url;
-    bool slack; /* --format slack. */
+    bool slack;                   /* --format slack. */
+    enum hook_format hook_format; /* The --format of an incoming webhook. */
     /* The value of --app (a Slack app's bot), or empty. NULL if the command has no such option. */
     const char *app;
     bool mentions, remove;
@@ -47,13 +48,15 @@ int bot_groups_add(void *groups, const char *value, const char **why);
 
 /* The --format and --app options. */
 int bot_format_set(void *slack, const char *value, const char **why);
+#define BOT_APP_OPTION                                                          \
+    {                                                                           \
+        "app", "BOT", "Use the bot and the secrets of this existing Slack app", \
+            OPTION_NONEMPTY(bot_options, app)                                   \
+    }
 #define BOT_FORMAT_OPTIONS                                                                  \
     {"format", "FORMAT", "Send requests in this format: parley or slack (default: parley)", \
      OPTION_CUSTOM(bot_options, slack, bot_format_set)},                                    \
-    {                                                                                       \
-        "app", "BOT", "Use the bot and the secrets of this existing Slack app",             \
-            OPTION_NONEMPTY(bot_options, app)                                               \
-    }
+        BOT_APP_OPTION
 
 struct bot_setup {
     const char *action; /* The action's name in the audit log. */

@@ -3,12 +3,28 @@
 
 #include "admin/users/bot_setup.h"
 #include "chatd/bots/relay.h"
+#include "log/base/bytes.h"
+
+static int format_set(void *slack, const char *value, const char **why)
+{
+    struct bot_options *options = CONTAINER_OF(slack, struct bot_options, slack);
+    options->hook_format = HOOK_SLACK;
+    if (bot_format_set(slack, value, why) == 0) return 0;
+    *why = "the format must be slack, markdown or github, or with --to, parley or slack";
+    while (++options->hook_format < HOOK_FORMATS)
+        if (slice_is_nocase(slice_str(value), HOOK_FORMAT_NAMES[options->hook_format])) return 0;
+    return -1;
+}
 
 static const struct command_option OPTIONS[] = {
     BOT_CHAT_OPTION("Add the webhook to the channel with this id or title (required)"),
     {"to", "URL", "Create an outgoing webhook, which posts the channel's events to URL",
      OPTION_TEXT(bot_options, to)},
-    BOT_FORMAT_OPTIONS,
+    {"format", "FORMAT",
+     "Accept this format: slack, markdown or github (default: slack). With --to, send this format: "
+     "parley or slack (default: parley)",
+     OPTION_CUSTOM(bot_options, slack, format_set)},
+    BOT_APP_OPTION,
     {"mentions", NULL, "Let an incoming webhook notify people with mentions such as @channel",
      OPTION_FLAG(bot_options, mentions)},
     PAGE_URL_OPTION(bot_options),
@@ -22,15 +38,21 @@ static int add_incoming(struct cli *cli, const struct bot_options *options)
     int rv = page_url(cli, options->url, page);
     if (rv == 0) rv = bot_setup_begin(cli, &setup);
     if (rv != 0) return rv;
+    if (options->hook_format != HOOK_SLACK &&
+        client_level(cli->link->task->client) < LEVEL_HOOK_FORMATS)
+        return cli_fail(EXIT_FAILED, WHY_NO_HOOK_FORMATS "; see `parley cluster upgrade`");
     setup.bot.chat = slice_str(setup.groups[0]);
+    setup.bot.format = options->hook_format;
     setup.bot.mentions = options->mentions;
     rv = bot_setup_finish(cli, &setup);
     if (rv != 0) return rv;
     struct slice url =
         task_format(cli->link->task, "%s/hooks/%s", page, (const char *)setup.bot.token.data);
-    return output_result(
-        json_pack("{s:s, s:o}", "user", setup.bot.id.data, "url", json_of_text(url)), "%s\n",
-        (const char *)url.data);
+    const char *secret = setup.bot.secret.data;
+    json_t *json = json_pack("{s:s, s:o, s:s*}", "user", setup.bot.id.data, "url",
+                             json_of_text(url), "secret", secret);
+    if (secret == NULL) return output_result(json, "%s\n", (const char *)url.data);
+    return output_result(json, "Payload URL: %s\nSecret: %s\n", (const char *)url.data, secret);
 }
 
 /* A Slack app can have only one webhook per group, so drop the one that `target` replaces. */
@@ -98,13 +120,18 @@ static int add_outgoing(struct cli *cli, const struct bot_options *options)
 static int run(struct cli *cli)
 {
     const struct bot_options *options = cli->options;
-    bool outgoing = options->to[0] != '\0' || options->slack;
+    bool outgoing = options->to[0] != '\0' || options->app[0] != '\0';
     if ((cli->words[0] == NULL) == (options->app[0] == '\0'))
         return cli_fail(EXIT_USAGE, "webhook add needs NAME or --app BOT, but not both");
     int rv = bot_check_options(cli, outgoing);
     if (rv != 0) return rv;
     if (outgoing && options->mentions)
         return cli_fail(EXIT_USAGE, "--mentions is for incoming webhooks: remove it or --to");
+    if (outgoing && options->hook_format != HOOK_SLACK)
+        return cli_fail(EXIT_USAGE, "--format %s is for incoming webhooks: remove it or --to",
+                        HOOK_FORMAT_NAMES[options->hook_format]);
+    if (options->hook_format == HOOK_GITHUB && options->mentions)
+        return cli_fail(EXIT_USAGE, WHY_NO_GITHUB_MENTIONS ": remove --mentions");
     return outgoing ? add_outgoing(cli, options) : add_incoming(cli, options);
 }
 
@@ -113,9 +140,10 @@ const struct command COMMAND_HOOK_ADD = {
     .arguments = "[NAME]",
     .summary = "Create an incoming or outgoing webhook for a channel",
     .details =
-        "For an incoming webhook, the command prints a URL that accepts messages in Slack's "
-        "format. With --to, the command prints the secret that signs the outgoing requests. For "
-        "Slack's format, it prints the settings for a Slack app. NAME is required, unless --app "
+        "For an incoming webhook, the command prints a URL that accepts messages, and for GitHub's "
+        "format also the secret to enter there. With --to, the command prints the secret that "
+        "signs the outgoing requests. With --to and "
+        "--format slack, it prints the settings for a Slack app. NAME is required, unless --app "
         "names the bot.",
     .example = "parley webhook add Alerts --chat Operations",
     .shared = CLI_CLUSTER,

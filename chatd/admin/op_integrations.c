@@ -7,20 +7,32 @@
 #include "chatd/admin/group_view.h"
 #include "chatd/bots/bot.h"
 #include "chatd/bots/command.h"
-#include "chatd/bots/relay.h"
+#include "chatd/bots/ownership.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/user_codec.h"
+#include "chatd/proto/json.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
 /* The most directory entries to scan per page. Each entry takes up to a dozen reads. */
 enum { SCAN_ENTRIES_MAX = 200 };
 
-enum kind { KIND_BOT, KIND_INCOMING, KIND_OUTGOING, KIND_COMMAND };
+enum { OWNERS_MAX = 100 };
+
+/* In the order of enum integration_kind. */
 static const char *const KINDS[] = {"bot", "incoming", "outgoing", "command"};
 
 struct integration {
     struct slice bot, name, chat, url, help;
+    struct slice webhook; /* The id of an outgoing webhook. */
+};
+
+struct filter {
+    enum integration_kind kind;
+    struct words words;
+    struct slice owners[OWNERS_MAX];
+    size_t owners_count;
+    json_t *failing; /* See relays_failing. */
 };
 
 /* ---- parsing entries (each function returns ERR_NOT_FOUND to skip the entry) ---- */
@@ -33,8 +45,11 @@ static int from_command(const struct item_view *item, struct integration *out)
     while (name_at > 0 && ((const char *)path.data)[name_at - 1] != '/')
         name_at--;
     if (name_at == 0 || command_decode(item->value, &command) != 0) return ERR_NOT_FOUND;
-    *out = (struct integration){command.bot, slice_from(path, name_at),
-                                slice_range(path, 0, name_at - 1), command.url, command.help};
+    *out = (struct integration){.bot = command.bot,
+                                .name = slice_from(path, name_at),
+                                .chat = slice_range(path, 0, name_at - 1),
+                                .url = command.url,
+                                .help = command.help};
     return 0;
 }
 
@@ -42,49 +57,17 @@ static int from_relay(const struct item_view *item, struct integration *out)
 {
     struct relay_target target;
     if (relay_decode(item->value, &target) != 0) return ERR_NOT_FOUND;
-    out->bot = target.bot.len > 0 ? target.bot : slice_from(item->key, strlen(HOOKS_TARGET));
+    out->webhook = slice_from(item->key, strlen(HOOKS_TARGET));
+    out->bot = target.bot.len > 0 ? target.bot : out->webhook;
     out->chat = target.chat;
     out->url = target.url;
     return 0;
 }
 
-/* Return ERR_NOT_FOUND if the bot belongs to a slash command. Such a bot looks like an incoming
- * webhook, because it has a webhook URL for delayed replies. */
-static int exclude_command(struct task *task, const struct integration *hook)
+static int from_directory(const struct item_view *item, struct integration *out)
 {
-    struct slice rows;
-    struct slash_command command;
-    int err = db_list(task, slice_str(HOOKS_STREAM), command_key(task, hook->chat, slice_str("")),
-                      COMMANDS_MAX, &rows);
-    for (struct item_view item; err == 0 && next_item(&rows, &item);)
-        if (command_decode(item.value, &command) == 0 && slice_equal(command.bot, hook->bot))
-            return ERR_NOT_FOUND;
-    return err;
-}
-
-/* Return ERR_NOT_FOUND if the bot exists only for an outgoing webhook. A Slack app's bot has other
- * uses, so it is still listed. */
-static int exclude_relay(struct task *task, struct slice bot)
-{
-    struct item_view item;
-    struct relay_target target;
-    int err = db_get(task, slice_str(HOOKS_STREAM), db_name(task, HOOKS_TARGET, bot), &item);
-    if (err != 0 || item.version == 0) return err;
-    return relay_decode(item.value, &target) == 0 && target.bot.len > 0 ? 0 : ERR_NOT_FOUND;
-}
-
-static int from_directory(struct task *task, const struct item_view *item, enum kind kind,
-                          struct integration *out)
-{
-    struct item_view hook;
-    struct slice hash, stream = slice_from(item->key, strlen(DIRECTORY_SUBJECT));
-    out->bot = slice_from(stream, strlen(USER_STREAM));
-    int err = db_get(task, stream, slice_str(USER_HOOK), &hook);
-    if (err != 0) return err;
-    if ((hook.version != 0) != (kind == KIND_INCOMING)) return ERR_NOT_FOUND;
-    if (kind == KIND_BOT) return exclude_relay(task, out->bot);
-    if (hook_decode(hook.value, &hash, &out->chat) != 0) return ERR_NOT_FOUND;
-    return exclude_command(task, out);
+    out->bot = slice_from(item->key, strlen(DIRECTORY_SUBJECT USER_STREAM));
+    return 0;
 }
 
 /* ---- the reply ---- */
@@ -99,23 +82,50 @@ static struct slice host_of(struct task *task, struct slice url)
     return (struct slice){host + start, len - start};
 }
 
-/* Add an integration to the reply. Returns ERR_NOT_FOUND if the integration does not match `words`,
- * was removed, or its bot has left the group. */
-static int write_integration(struct rpc *rpc, struct integration found, const struct words *words)
+static bool has_owner(const struct filter *filter, struct slice owner)
+{
+    for (size_t i = 0; i < filter->owners_count; i++)
+        if (slice_equal(filter->owners[i], owner)) return true;
+    return filter->owners_count == 0;
+}
+
+/* Complete `found`, and read its ownership and USER_BOT. Returns ERR_NOT_FOUND if it does not match
+ * the filter, or was removed. */
+static int read_bot(struct rpc *rpc, const struct filter *filter, struct integration *found,
+                    struct ownership *ownership, struct item_view *created)
 {
     struct task *task = rpc->task;
-    struct slice stream = db_name(task, USER_STREAM, found.bot), owner = {0};
-    struct item_view name, created, member;
-    struct group_view group = {0};
+    struct slice stream = db_name(task, USER_STREAM, found->bot), owner;
+    struct item_view name;
     struct permit *permit = task_alloc(task, sizeof(*permit));
-    int err = db_get(task, stream, slice_str(USER_NAME), &name);
+    int err = db_get(task, stream, slice_str(USER_BOT), created);
     if (err != 0) return err;
-    if (found.name.len == 0) found.name = name.value;
-    if (!id_valid(found.bot) || !words_match(found.name, words)) return ERR_NOT_FOUND;
-    err = permit_await(task, permit, rpc->worker, found.bot);
+    if (!id_valid(found->bot) || bot_owner_decode(created->value, &owner) != 0 ||
+        !has_owner(filter, owner))
+        return ERR_NOT_FOUND;
+    err = db_get(task, stream, slice_str(USER_NAME), &name);
+    if (err != 0) return err;
+    if (found->name.len == 0) found->name = name.value;
+    if (!words_match(found->name, &filter->words)) return ERR_NOT_FOUND;
+    err = permit_await(task, permit, rpc->worker, found->bot);
     if (permit->refusal == REFUSAL_OFF) return ERR_NOT_FOUND;
-    if (err == 0 || err == ERR_PERM) err = db_get(task, stream, slice_str(USER_BOT), &created);
-    if (err == 0 && bot_owner_decode(created.value, &owner) != 0) return ERR_NOT_FOUND;
+    if (err == 0 || err == ERR_PERM) err = ownership_read(task, found->bot, permit, ownership);
+    if (err != 0 || filter->kind > INTEGRATION_INCOMING) return err;
+    /* The directory has the bots of all kinds. */
+    found->chat = ownership->chat;
+    return ownership->kind == filter->kind ? 0 : ERR_NOT_FOUND;
+}
+
+/* Add an integration to the reply. Returns ERR_NOT_FOUND if the integration does not match the
+ * filter, was removed, or its bot has left the group. */
+static int write_integration(struct rpc *rpc, struct integration found, const struct filter *filter)
+{
+    struct task *task = rpc->task;
+    struct item_view created, member;
+    struct group_view group = {0};
+    struct ownership ownership;
+    const char *why_not = NULL;
+    int err = read_bot(rpc, filter, &found, &ownership, &created);
     if (err == 0 && found.chat.len > 0) {
         err = db_get(task, found.chat, db_name(task, CHAT_MEMBER, found.bot), &member);
         if (err == 0 && member.version == 0) return ERR_NOT_FOUND;
@@ -123,15 +133,24 @@ static int write_integration(struct rpc *rpc, struct integration found, const st
     }
     struct bot bot = {.id = found.bot};
     if (err == 0) err = bot_read_limits(task, &bot);
+    if (err == 0) err = ownership_may_adopt(task, &ownership, rpc->user, true, &why_not);
     if (err != 0) return err;
 
     struct buf *out = rpc->reply;
     out_object(out);
     out_key_string(out, "u", found.bot);
     out_key_string(out, "name", found.name);
-    if (owner.len > 0) out_key_string(out, "owner", owner);
+    if (ownership.owner.len > 0) out_key_string(out, "owner", ownership.owner);
     out_key_uint(out, "since", get_u64(created.value.data));
-    out_key_bool(out, "suspended", permit->refusal == REFUSAL_SUSPENDED);
+    out_key_bool(out, "suspended", ownership.suspended);
+    if (why_not == NULL) out_key_bool(out, "adoptable", true);
+    if (ownership.format != HOOK_SLACK)
+        out_key_string(out, "format", slice_str(HOOK_FORMAT_NAMES[ownership.format]));
+    const json_t *failing =
+        json_object_getn(filter->failing, found.webhook.data, found.webhook.len);
+    if (failing != NULL)
+        out_key_uint(out, "failing",
+                     (uint64_t)json_integer_value(json_object_get(failing, "since_ms")));
     if (bot.limits.scope != SCOPE_ALL)
         out_key_string(out, "scope", slice_str(TOKEN_SCOPE_NAMES[bot.limits.scope]));
     if (bot.until_ms != 0) out_key_uint(out, "until", (uint64_t)bot.until_ms);
@@ -143,28 +162,32 @@ static int write_integration(struct rpc *rpc, struct integration found, const st
     return 0;
 }
 
-static void free_words(void *words)
+static void free_filter(void *filter)
 {
-    words_free(words);
+    words_free(&((struct filter *)filter)->words);
 }
 
 static int op_integrations(struct rpc *rpc)
 {
-    static const char *const PREFIXES[] = {[KIND_BOT] = DIRECTORY_SUBJECT USER_STREAM BOT_ID,
-                                           [KIND_INCOMING] = DIRECTORY_SUBJECT USER_STREAM BOT_ID,
-                                           [KIND_OUTGOING] = HOOKS_TARGET,
-                                           [KIND_COMMAND] = HOOKS_COMMAND};
+    static const char *const PREFIXES[] = {
+        [INTEGRATION_BOT] = DIRECTORY_SUBJECT USER_STREAM BOT_ID,
+        [INTEGRATION_INCOMING] = DIRECTORY_SUBJECT USER_STREAM BOT_ID,
+        [INTEGRATION_OUTGOING] = HOOKS_TARGET,
+        [INTEGRATION_COMMAND] = HOOKS_COMMAND};
     struct task *task = rpc->task;
-    enum kind kind = (enum kind)arg_choice(rpc->args, "kind");
-    struct words *words = task_alloc_with(task, sizeof(*words), free_words);
-    words_normalized(arg_text(rpc->args, "q"), words);
+    struct filter *filter = task_alloc_with(task, sizeof(*filter), free_filter);
+    enum integration_kind kind = filter->kind =
+        (enum integration_kind)arg_choice(rpc->args, "kind");
+    filter->owners_count = arg_user_list(rpc->args, "owners", filter->owners);
+    words_normalized(arg_text(rpc->args, "q"), &filter->words);
     struct store_query query =
-        query_attributes(slice_str(kind <= KIND_INCOMING ? DIRECTORY_PEOPLE : HOOKS_STREAM),
+        query_attributes(slice_str(kind <= INTEGRATION_INCOMING ? DIRECTORY_PEOPLE : HOOKS_STREAM),
                          slice_str(PREFIXES[kind]), SCAN_ENTRIES_MAX);
     query.after = arg_text(rpc->args, "from");
     if (query.after.len > 0 && !slice_starts(query.after, PREFIXES[kind]))
         return rpc_bad_field(rpc, "from", "must be the value of next from the previous page");
-    int err = db_query(task, &query);
+    int err = kind == INTEGRATION_OUTGOING ? relays_failing(task, 0, &filter->failing) : 0;
+    if (err == 0) err = db_query(task, &query);
     if (err != 0 && err != ERR_NO_STREAM) return err;
 
     struct slice rows = buf_bytes(&query.rows), last = query.after;
@@ -175,10 +198,10 @@ static int op_integrations(struct rpc *rpc)
     for (struct item_view item; remaining > 0 && next_item(&rows, &item);
          task_free_since(task, mark)) {
         struct integration found = {0};
-        err = kind == KIND_COMMAND    ? from_command(&item, &found)
-              : kind == KIND_OUTGOING ? from_relay(&item, &found)
-                                      : from_directory(task, &item, kind, &found);
-        if (err == 0) err = write_integration(rpc, found, words);
+        err = kind == INTEGRATION_COMMAND    ? from_command(&item, &found)
+              : kind == INTEGRATION_OUTGOING ? from_relay(&item, &found)
+                                             : from_directory(&item, &found);
+        if (err == 0) err = write_integration(rpc, found, filter);
         if (err != 0 && err != ERR_NOT_FOUND) return err;
         remaining -= err == 0;
         last = item.key;
@@ -202,6 +225,7 @@ const struct op_row INTEGRATION_OPS[] = {
          REQUIRED("kind", CHOICE, "`bot`, `incoming` or `outgoing` for webhooks, or `command`",
                   CHOICES(KINDS)),
          OPTIONAL("q", STRING, "the beginnings of words in a name", .max = 256),
+         OPTIONAL("owners", USERS, "list only what one of these users owns", .max = OWNERS_MAX),
          OPTIONAL("from", STRING, "the `next` that the previous page returned",
                   .max = KEY_BYTES_MAX),
          OPTIONAL("limit", INT, "entries per page; default 50", .min = 1, .max = 100,

@@ -5,13 +5,17 @@ target_sources(parley_chat PRIVATE
   bot.c
   click.c
   command.c
+  github.c
+  hook_format.c
   incoming.c
   integration.c
+  long_text.c
   membership.c
   op_action.c
   op_bot.c
   op_command.c
   op_hook.c
+  ownership.c
   payload.c
   relay.c
   relay_target.c

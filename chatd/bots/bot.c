@@ -59,44 +59,62 @@ static void put_limits(struct db_txn *txn, struct token_limits limits)
     db_set_or_drop(txn, slice_str(USER_TOKEN_LIMITS), buf_bytes(value));
 }
 
-/* Store the hash of a new secret, and set bot->token. */
-static void put_token(struct db_txn *txn, struct bot *bot, bool webhook)
+/* Make a secret, and set bot->token to `id` followed by that secret. */
+static void make_token(struct task *task, struct bot *bot, struct slice id,
+                       char hash[SECRET_HASH_BYTES + 1])
+{
+    char secret[SECRET_BYTES + 1];
+    secret_make(secret);
+    secret_hash(slice_str(secret), hash);
+    bot->token = task_format(task, "%.*s.%s", (int)id.len, (const char *)id.data, secret);
+}
+
+static void put_token(struct db_txn *txn, struct bot *bot)
 {
     struct task *task = txn->task;
     struct buf *value = task_buf(task);
-    char secret[SECRET_BYTES + 1], hash[SECRET_HASH_BYTES + 1];
+    char hash[SECRET_HASH_BYTES + 1];
     int64_t now_ms = env_wall_ms(task->env);
-    secret_make(secret);
-    secret_hash(slice_str(secret), hash);
-    struct slice id = slice_from(bot->id, webhook ? strlen(BOT_ID) : 0);
-    bot->token = task_format(task, "%.*s.%s", (int)id.len, (const char *)id.data, secret);
-    if (webhook) {
-        buf_slice(value, slice_str(hash));
-        buf_slice(value, bot->chat);
-        db_set(txn, slice_str(USER_HOOK), buf_bytes(value));
-    } else {
-        bot->until_ms = bot->limits.days == 0 ? 0 : now_ms + (int64_t)bot->limits.days * DAY_MS;
-        device_encode(&(struct device_value){.last_ms = now_ms,
-                                             .first_ms = now_ms,
-                                             .until_ms = bot->until_ms,
-                                             .post_only = bot->limits.scope == SCOPE_POST},
-                      value);
-        db_set(txn, db_name(task, USER_BROWSER, slice_str(hash)), buf_bytes(value));
-        put_limits(txn, bot->limits);
-    }
+    make_token(task, bot, bot->id, hash);
+    bot->until_ms = bot->limits.days == 0 ? 0 : now_ms + (int64_t)bot->limits.days * DAY_MS;
+    device_encode(&(struct device_value){.last_ms = now_ms,
+                                         .first_ms = now_ms,
+                                         .until_ms = bot->until_ms,
+                                         .post_only = bot->limits.scope == SCOPE_POST},
+                  value);
+    db_set(txn, db_name(task, USER_BROWSER, slice_str(hash)), buf_bytes(value));
+    put_limits(txn, bot->limits);
+}
+
+/* Store `hook` with a new URL. */
+static void put_url(struct db_txn *txn, struct bot *bot, struct stored_hook hook)
+{
+    struct buf *value = task_secret_buf(txn->task);
+    char hash[SECRET_HASH_BYTES + 1];
+    make_token(txn->task, bot, slice_from(bot->id, strlen(BOT_ID)), hash);
+    hook.hash = slice_str(hash);
+    stored_hook_encode(&hook, value);
+    db_set(txn, slice_str(USER_HOOK), buf_bytes(value));
+}
+
+/* The webhook keeps its group, format and signing secret. Returns ERR_NOT_FOUND if there is none.
+ */
+static int replace_url(struct db_txn *txn, struct bot *bot)
+{
+    struct item_view item;
+    struct stored_hook hook;
+    int err = db_get(txn->task, txn->txn.stream, slice_str(USER_HOOK), &item);
+    if (err == 0) err = item.version == 0 ? ERR_NOT_FOUND : stored_hook_decode(item.value, &hook);
+    if (err == 0) put_url(txn, bot, hook);
+    return err;
 }
 
 /* USER_HOOK also names the webhook's group, so it stays, with a secret that nobody learns. */
 int bot_revoke_url(struct db_txn *txn)
 {
-    struct bot bot = {.id = slice_from(txn->txn.stream, strlen(USER_STREAM))};
-    struct item_view hook;
-    struct slice hash;
-    int err = db_get(txn->task, txn->txn.stream, slice_str(USER_HOOK), &hook);
-    if (err != 0 || hook.version == 0) return err;
-    err = hook_decode(hook.value, &hash, &bot.chat);
-    if (err == 0) put_token(txn, &bot, true);
-    return err;
+    int err =
+        replace_url(txn, &(struct bot){.id = slice_from(txn->txn.stream, strlen(USER_STREAM))});
+    return err == ERR_NOT_FOUND ? 0 : err;
 }
 
 static void put_owner(struct db_txn *txn, struct slice owner)
@@ -127,7 +145,17 @@ int bot_create(struct task *task, struct bot *bot)
     put_owner(txn, bot->owner);
     db_set(txn, slice_str(USER_NAME), bot->name);
     db_set(txn, slice_str(USER_PROFILE_VERSION), slice_str(VALUE_SET));
-    put_token(txn, bot, bot->chat.len > 0);
+    if (bot->format == HOOK_GITHUB) {
+        char *secret = (char *)buf_grow(task_secret_buf(task), SECRET_BYTES + 1);
+        secret_make(secret);
+        bot->secret = slice_str(secret);
+    }
+    if (bot->chat.len == 0)
+        put_token(txn, bot);
+    else
+        put_url(
+            txn, bot,
+            (struct stored_hook){.chat = bot->chat, .format = bot->format, .secret = bot->secret});
     if (bot->mentions) db_set(txn, slice_str(USER_HOOK_MENTIONS), slice_str(VALUE_SET));
     if (bot->provisional) intent_record(txn, setup_intent(task, bot));
     return intent_commit(txn, (struct intent){.kind = &DIRECTORY_INTENT});
@@ -150,16 +178,27 @@ static int commit_and_revoke_tokens(struct db_txn *txn)
 int bot_renew(struct task *task, struct bot *bot)
 {
     struct db_txn *txn = active_bot_txn(task, bot->id);
-    put_token(txn, bot, false);
+    put_token(txn, bot);
     return commit_and_revoke_tokens(txn);
 }
 
 int bot_adopt(struct task *task, struct bot *bot)
 {
     struct db_txn *txn = active_bot_txn(task, bot->id);
-    bool webhook = bot->chat.len > 0;
-    if (!webhook) db_if_absent(txn, slice_str(USER_HOOK));
-    put_token(txn, bot, webhook);
+    if (bot->chat.len > 0) {
+        int err = replace_url(txn, bot);
+        if (err != 0) return err;
+    } else {
+        db_if_absent(txn, slice_str(USER_HOOK));
+        put_token(txn, bot);
+    }
+    put_owner(txn, bot->owner);
+    return commit_and_revoke_tokens(txn);
+}
+
+int bot_transfer(struct task *task, const struct bot *bot)
+{
+    struct db_txn *txn = active_bot_txn(task, bot->id);
     put_owner(txn, bot->owner);
     return commit_and_revoke_tokens(txn);
 }

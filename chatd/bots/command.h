@@ -35,6 +35,9 @@ bool command_name_valid(struct slice name);
  * of all the group's commands. */
 struct slice command_key(struct task *task, struct slice chat, struct slice name);
 
+/* Whether one of the commands in `rows`, the result of a query, belongs to `bot`. */
+bool commands_include(struct slice rows, struct slice bot);
+
 /* Make room for another command in the group. At the limit, this deletes a command whose bot has
  * left the group. Returns ERR_TOO_BIG if no command can be deleted. */
 MUST_CHECK int command_make_room(struct task *task, struct slice chat);

@@ -1,18 +1,20 @@
 /* chatd/bots/incoming.c -- see incoming.h.
  *
- *     parse the request -> look up the webhook -> send as its bot, with retries -> respond
+ *     look up the webhook -> convert the body -> store a long text as a file
+ *         -> send as the webhook's bot, with retries -> respond
  *
- * Only the first step runs in the route's handler. The other steps use callbacks, because they can
- * wait a long time for a partition or for the bot's budget. A waiting handler would tie up a task
- * stack, and so delay logins and other webhooks from the same IP address. The handler also converts
- * the body, and charges the work to that address. A waiting request therefore holds a short message
- * instead of a 1 MiB body. */
+ * The steps use callbacks, because they can wait a long time for a partition or for the bot's
+ * budget. A waiting handler would tie up a task stack, and so delay logins and other webhooks from
+ * the same IP address. Only the handler of a large request waits, until the request is down to a
+ * short message. That limits how many 1 MiB bodies one address can keep in memory. */
 #include "chatd/bots/incoming.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "chatd/bots/bot.h"
+#include "chatd/bots/github.h"
+#include "chatd/bots/long_text.h"
 #include "chatd/bots/payload.h"
 #include "chatd/bots/slack.h"
 #include "chatd/limits/ledger.h"
@@ -27,6 +29,7 @@ enum {
     ATTEMPTS_MAX = 3, /* Each attempt may take 10 s, and webhook senders wait 30 s at most. */
     RETRY_MS = 250,
     SHORT_WAIT_MS = 5000, /* Shorter waits use the transport's default Retry-After header. */
+    LARGE_BYTES = 64 * 1024,
 };
 
 static void put_send_fields(struct buf *out, struct slice chat, const char *key, struct slice text,
@@ -63,6 +66,9 @@ static void put_mentions(struct buf *out, const json_t *mentions)
 struct hook_request {
     struct worker *worker;
     struct request *request;
+    struct task *handler;                    /* The route's handler, while it waits. */
+    struct buf body, type, event, signature; /* Copied from the request. */
+    struct stored_hook stored;               /* Points into `lookup`. */
     struct slack_message message;
     struct client_query lookup;
     struct internal_request send;
@@ -78,6 +84,19 @@ struct hook_request {
     char bot[BOT_ID_BYTES + 1], hash[SECRET_HASH_BYTES + 1], key[SECRET_BYTES + 1];
 };
 
+/* Free the request's body and text, and let its handler return. */
+static void release_input(struct hook_request *hook)
+{
+    struct task *handler = hook->handler;
+    buf_free(&hook->body);
+    buf_free(&hook->type);
+    buf_free(&hook->event);
+    buf_free(&hook->signature);
+    slack_free(&hook->message);
+    hook->handler = NULL;
+    if (handler != NULL) task_wake(handler, 0);
+}
+
 static void finish(struct hook_request *hook, int status, const char *text)
 {
     struct worker *worker = hook->worker;
@@ -86,7 +105,7 @@ static void finish(struct hook_request *hook, int status, const char *text)
                         (uint64_t)REQUEST_KEEP_MS * 1000, env_now_us(worker->env));
     request_reply(hook->request, status, "text/plain", slice_str(text));
     hook->worker->signins.open--;
-    slack_free(&hook->message);
+    release_input(hook);
     buf_free(&hook->lookup.query.rows);
     buf_free(&hook->fields);
     free(hook);
@@ -137,31 +156,86 @@ static void send_done(struct internal_request *internal, const struct reply *rep
         finish(hook, 503, "try_again");
 }
 
+/* `media` is JSON, or empty. */
+static void send_start(struct hook_request *hook, struct slice text, struct slice media)
+{
+    struct slice rows = buf_bytes(&hook->lookup.query.rows);
+    out_object(&hook->fields);
+    put_send_fields(&hook->fields, hook->stored.chat, hook->key, text,
+                    buf_bytes(&hook->message.name));
+    if (media.len > 0) out_key_raw(&hook->fields, "media", media);
+    out_key_bool(&hook->fields, "keep_unread", false); /* A webhook never reads. */
+    if (find_item(rows, slice_str(USER_HOOK_MENTIONS)).key.len > 0)
+        put_mentions(&hook->fields, hook->message.mentions);
+    out_object_end(&hook->fields);
+    release_input(hook);
+    env_timer_init(&hook->retry, send_attempt);
+    send_attempt(&hook->retry);
+}
+
+static void attach_and_send(struct task *task, void *arg)
+{
+    struct hook_request *hook = arg;
+    struct long_text message = {.bot = slice_str(hook->bot),
+                                .chat = hook->stored.chat,
+                                .text = buf_bytes(&hook->message.text)};
+    if (long_text_attach(task, hook->worker, &message) == 0)
+        send_start(hook, message.text, message.media);
+    else
+        finish(hook, 503, "try_again");
+}
+
+static void start_attaching(struct hook_request *hook)
+{
+    struct scheduler *scheduler = &hook->worker->scheduler;
+    if (scheduler_is_crowded(scheduler))
+        finish(hook, 503, "try_again");
+    else
+        task_start(task_create(scheduler), attach_and_send, hook);
+}
+
+/* Convert the body into hook->message. If there is nothing to post, respond and return false. */
+static bool convert(struct hook_request *hook)
+{
+    struct slice body = buf_bytes(&hook->body), type = buf_bytes(&hook->type);
+    const struct slack_reader reader = {.markdown = hook->stored.format == HOOK_MARKDOWN,
+                                        .bytes_max = LONG_TEXT_BYTES_MAX};
+    bool github = hook->stored.format == HOOK_GITHUB;
+    if (github && !github_signed(hook->stored.secret, body, buf_bytes(&hook->signature))) {
+        finish(hook, 403, "invalid_signature");
+        return false;
+    }
+    int err = github ? github_read(buf_bytes(&hook->event), body, type, &hook->message.text)
+                     : slack_read_with(body, type, &reader, &hook->message);
+    if (err == ERR_NOT_FOUND) {
+        finish(hook, github ? 200 : 400, github ? "ignored" : "no_text");
+    } else if (err != 0) {
+        struct buf why = {0};
+        payload_explain(body, type, &why);
+        finish(hook, 400, (const char *)why.data);
+        buf_free(&why);
+    }
+    return err == 0;
+}
+
 static void lookup_done(struct client_query *lookup, int err)
 {
     struct hook_request *hook = CONTAINER_OF(lookup, struct hook_request, lookup);
-    struct slice rows = buf_bytes(&lookup->query.rows);
-    struct item_view item = find_item(rows, slice_str(USER_HOOK));
+    struct item_view item = find_item(buf_bytes(&lookup->query.rows), slice_str(USER_HOOK));
     struct fault fault = {0};
-    struct slice hash, chat;
-    if (err != 0 && err != ERR_REJECTED && err != ERR_NO_STREAM) {
+    if (err != 0 && err != ERR_REJECTED && err != ERR_NO_STREAM)
         finish(hook, 503, "try_again");
-    } else if (err != 0 || hook_decode(item.value, &hash, &chat) != 0 ||
-               !slice_is(hash, hook->hash)) {
+    else if (err != 0 || stored_hook_decode(item.value, &hook->stored) != 0 ||
+             !slice_is(hook->stored.hash, hook->hash))
         finish(hook, 404, "no_service");
-    } else if (!rate_hook(hook->worker, slice_str(hook->bot), &fault)) {
+    else if (!convert(hook))
+        return;
+    else if (!rate_hook(hook->worker, slice_str(hook->bot), &fault))
         finish_limited(hook, fault.after_ms);
-    } else {
-        out_object(&hook->fields);
-        put_send_fields(&hook->fields, chat, hook->key, buf_bytes(&hook->message.text),
-                        buf_bytes(&hook->message.name));
-        out_key_bool(&hook->fields, "keep_unread", false); /* A webhook never reads. */
-        if (find_item(rows, slice_str(USER_HOOK_MENTIONS)).key.len > 0)
-            put_mentions(&hook->fields, hook->message.mentions);
-        out_object_end(&hook->fields);
-        env_timer_init(&hook->retry, send_attempt);
-        send_attempt(&hook->retry);
-    }
+    else if (hook->message.text.len > SLACK_TEXT_BYTES_MAX)
+        start_attaching(hook);
+    else
+        send_start(hook, buf_bytes(&hook->message.text), slice_str(""));
 }
 
 static void lookup_start(struct hook_request *hook)
@@ -201,8 +275,10 @@ static void choose_key(struct hook_request *hook, struct slice token, struct sli
 
 static int route_hook(struct rpc *rpc)
 {
+    const struct http_head *head = rpc->http->head;
     struct slice token = token_of(request_path(rpc->request));
-    struct slice idempotency_key = http_head_field(rpc->http->head, HTTP_ONCE);
+    struct slice idempotency_key = http_head_field(head, HTTP_ONCE);
+    if (idempotency_key.len == 0) idempotency_key = http_head_field(head, HTTP_GITHUB_DELIVERY);
     struct hook_request *hook = mem_alloc(sizeof(*hook));
     *hook = (struct hook_request){
         .worker = rpc->worker, .request = rpc_take_request(rpc), .send.done = send_done};
@@ -217,18 +293,15 @@ static int route_hook(struct rpc *rpc)
         return 0;
     }
     budget_charge(budgets_payer(&rpc->worker->budgets), rpc->http->body.len * SLACK_READ_NS);
-    struct slice type = http_head_field(rpc->http->head, HTTP_CONTENT_TYPE);
-    int err = slack_read(rpc->http->body, type, &hook->message);
-    if (err == 0) {
-        lookup_start(hook);
-    } else if (err == ERR_NOT_FOUND) {
-        finish(hook, 400, "no_text");
-    } else {
-        struct buf *why = task_buf(rpc->task);
-        payload_explain(rpc->http->body, type, why);
-        finish(hook, 400, (const char *)why->data);
-    }
-    return 0;
+    buf_append(&hook->body, rpc->http->body);
+    buf_append(&hook->type, http_head_field(head, HTTP_CONTENT_TYPE));
+    buf_append(&hook->event, http_head_field(head, HTTP_GITHUB_EVENT));
+    buf_append(&hook->signature, http_head_field(head, HTTP_GITHUB_SIGNATURE));
+    bool large =
+        hook->body.len + hook->type.len + hook->event.len + hook->signature.len > LARGE_BYTES;
+    if (large) hook->handler = rpc->task;
+    lookup_start(hook);
+    return large ? task_wait(rpc->task) : 0;
 }
 
 const struct op_row HOOK_ROUTES[] = {

@@ -1,8 +1,10 @@
 /* chatd/bots/incoming.h -- incoming webhooks: tools post to a group as they would to Slack.
  *
- * POST /hooks/<id>.<secret> sends the message in the body (chatd/bots/slack.h) as bot:<id>, with
- * that bot's permissions. Requests with the same Idempotency-Key post only one message. The
- * responses match Slack's, so that existing tools understand them. Mentions notify users only if
+ * POST /hooks/<id>.<secret> sends the message in the body as bot:<id>, with that bot's permissions.
+ * The webhook's format (hook_format.h) selects the parser: slack.h or github.h. Requests with the
+ * same Idempotency-Key or X-GitHub-Delivery post only one message. The responses match Slack's,
+ * so that existing tools understand them.
+ * Mentions notify users only if
  * the webhook was created with that option (USER_HOOK_MENTIONS).
  * Thread: the worker's. Tests: hooks_test, webhook_test. */
 #ifndef CHATD_BOTS_INCOMING_H_

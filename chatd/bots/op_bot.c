@@ -1,13 +1,14 @@
 /* chatd/bots/op_bot.c -- bot.add, bot.remove and bot.adopt: administrators manage bots.
  *
  * Anyone who obtains a bot's token can read the bot's chats. For that reason only operators can
- * renew a token, and a bot can be adopted (taken over by a new owner) only while it is suspended.
+ * renew a token. ownership.h says who may adopt a bot.
  * Tests: hooks_test, web_permit_test. */
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/text.h"
 #include "chatd/bots/bot.h"
 #include "chatd/bots/incoming.h"
 #include "chatd/bots/membership.h"
+#include "chatd/bots/ownership.h"
 #include "chatd/live/visibility.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
@@ -49,50 +50,63 @@ static int op_bot_remove(struct rpc *rpc)
     return err == ERR_NO_STREAM ? rpc_fail(rpc, FAULT_FIELD, "user must be a bot") : err;
 }
 
-/* Only a group's owner and admins may adopt its webhooks. Only administrators of the organization
- * may adopt other bots. */
-static int check_adopter(struct rpc *rpc, struct slice chat)
+/* A request with `chat` is for the group's owner and admins, and any other for administrators of
+ * the organization. Check that first, so that nobody else learns anything about the bot. */
+static int check_adopter(struct rpc *rpc, struct slice chat, bool *admin)
 {
     struct fault fault = {0};
     struct permit permit = {.chat = chat};
     if (!require_non_guest(rpc_session(rpc), &fault)) return rpc_refuse(rpc, fault);
     int err = permit_await(rpc->task, &permit, rpc->worker, rpc->user);
     if (err != 0) return err == ERR_PERM ? ERR_NO_STREAM : err;
-    if (chat.len == 0) return permit.user.admin ? 0 : rpc_fail(rpc, FAULT_DENIED, WHY_ORG_ADMIN);
+    *admin = permit.user.admin;
+    if (chat.len == 0) return *admin ? 0 : rpc_fail(rpc, FAULT_DENIED, WHY_ORG_ADMIN);
     return permit.member.role >= ROLE_ADMIN ? 0 : rpc_fail(rpc, FAULT_DENIED, WHY_HOOK_ADMIN);
 }
 
-static int check_suspended(struct rpc *rpc, const struct bot *bot)
+static int check_adoption(struct rpc *rpc, const struct bot *bot, struct ownership *found)
 {
     struct permit permit = {0};
-    int err = permit_await(rpc->task, &permit, rpc->worker, bot->id);
+    const char *why;
+    bool admin = false;
+    int err = check_adopter(rpc, bot->chat, &admin);
+    if (err != 0) return err;
+    err = permit_await(rpc->task, &permit, rpc->worker, bot->id);
     if (err != 0 && err != ERR_PERM) return err;
     if (permit.refusal == REFUSAL_OFF || permit.user.version == 0)
         return rpc_fail(rpc, FAULT_FIELD, "user is not a bot, or the bot was removed");
-    if (permit.owner.id[0] != '\0' && !slice_is(bot->chat, permit.owner.group))
+    err = ownership_read(rpc->task, bot->id, &permit, found);
+    if (err != 0) return err;
+    bool has_url = found->kind == INTEGRATION_INCOMING || found->kind == INTEGRATION_COMMAND;
+    if (!slice_equal(bot->chat, has_url ? found->chat : slice_str("")))
         return rpc_bad_field(rpc, "c",
-                             "must be the group of a webhook, and must be omitted for other bots");
-    if (permit.refusal != REFUSAL_SUSPENDED)
-        return rpc_fail(rpc, FAULT_DENIED, "only a suspended bot can be adopted");
-    return 0;
+                             "must be the group of an incoming webhook or a command, and must be "
+                             "omitted for other bots");
+    err = ownership_may_adopt(rpc->task, found, rpc->user, admin, &why);
+    return err != 0 || why == NULL ? err : rpc_fail(rpc, FAULT_DENIED, "%s", why);
 }
 
+/* An outgoing webhook gets no token. Its adopter therefore cannot read through its bot, which can
+ * keep its place in the group, and with it the events that it has yet to deliver. */
 static int op_bot_adopt(struct rpc *rpc)
 {
     struct bot bot = {
         .id = arg_text(rpc->args, "user"), .owner = rpc->user, .chat = arg_text(rpc->args, "c")};
-    int err = check_adopter(rpc, bot.chat);
-    if (err == 0) err = check_suspended(rpc, &bot);
+    struct ownership found = {0};
+    int err = check_adoption(rpc, &bot, &found);
     if (err == 0) err = bot_read_limits(rpc->task, &bot);
     if (err == 0) err = rpc_audit(rpc, bot.id, bot.chat);
-    if (err == 0 && bot.chat.len == 0) err = bot_hide_history(rpc->task, bot.id, rpc->user);
-    if (err == 0) err = bot_adopt(rpc->task, &bot);
+    if (err == 0 && found.kind == INTEGRATION_BOT)
+        err = bot_hide_history(rpc->task, bot.id, rpc->user);
+    if (err == 0)
+        err = found.kind == INTEGRATION_OUTGOING ? bot_transfer(rpc->task, &bot)
+                                                 : bot_adopt(rpc->task, &bot);
     /* ERR_NOT_FOUND means that the bot was removed after the checks above. */
     if (err != 0) return err == ERR_NOT_FOUND ? ERR_BUSY : err;
     out_key_string(rpc->reply, "u", bot.id);
     if (bot.chat.len > 0)
         out_key_string(rpc->reply, "path", db_name(rpc->task, HOOK_PATH, bot.token));
-    else
+    else if (bot.token.len > 0)
         out_key_string(rpc->reply, "token", bot.token);
     return 0;
 }
@@ -134,21 +148,24 @@ const struct op_row BOT_OPS[] = {
      .guards = GUARD_AUDIT,
      .run = op_bot_adopt,
      .precheck = check_bot_id,
-     .does = "Takes over a [suspended](PROTOCOL.md#bots) webhook or bot, and replaces its secret. "
-             "A new token has the scope and lifetime of the old one. "
-             "A webhook can be adopted by the owner and admins of its group. Other bots can be "
-             "adopted by administrators of the organization. Such a bot leaves the private groups "
-             "that the caller is not in, and loses access to all earlier messages that the caller "
-             "cannot read.",
+     .does = "[Takes over](PROTOCOL.md#ownership-and-suspension) an integration, and replaces its "
+             "token or its incoming URL. The owner and admins of a group can do this to its "
+             "incoming webhooks, and if they are administrators of the organization, also to its "
+             "slash commands. Administrators can also adopt a suspended bot or outgoing webhook. "
+             "A bot's new token has the scope and lifetime of the old one. The bot leaves the "
+             "private groups that the caller is not in, and loses access to all earlier messages "
+             "that the caller cannot read.",
      .fields = FIELDS(REQUIRED("user", USER, "the bot"),
                       OPTIONAL("c", CHAT,
-                               "the group that the webhook posts to; omit this field for a bot "
-                               "that is not a webhook")),
-     .answers = FIELDS(ALWAYS("u", "user", "the bot"),
-                       MAYBE("token", "string", "the bot's new token, returned only once"),
-                       MAYBE("path", "string",
-                             "the new path of the webhook's URL, as in `hook.new`. A webhook gets "
-                             "this field instead of `token`")),
+                               "the group of an incoming webhook or a slash command; omit this "
+                               "field for other bots")),
+     .answers =
+         FIELDS(ALWAYS("u", "user", "the bot"),
+                MAYBE("token", "string",
+                      "the bot's new token, returned only once. An outgoing webhook gets none"),
+                MAYBE("path", "string",
+                      "the new path of the webhook's URL, as in `hook.new`. A webhook gets "
+                      "this field instead of `token`")),
      .example = "{\"user\":\"<SUSPENDED>\"}",
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
     {0},

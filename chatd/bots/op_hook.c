@@ -72,10 +72,16 @@ static int op_hook_new(struct rpc *rpc)
     struct bot bot = {.name = text_trim_name(arg_text(rpc->args, "name")),
                       .owner = rpc->user,
                       .chat = arg_text(rpc->args, "c"),
+                      .format = (enum hook_format)arg_choice(rpc->args, "format"),
                       .mentions = arg_flag(rpc->args, "mentions")};
+    if (bot.format == HOOK_GITHUB && bot.mentions)
+        return rpc_fail(rpc, FAULT_FIELD, WHY_NO_GITHUB_MENTIONS);
+    if (bot.format != HOOK_SLACK && client_level(rpc->task->client) < LEVEL_HOOK_FORMATS)
+        return rpc_fail(rpc, FAULT_DENIED, WHY_NO_HOOK_FORMATS);
     int err = check_group(rpc, &bot);
     if (err == 0) err = install_bot(rpc, &bot, &(seq_t){0});
     if (err != 0) return err;
+    if (bot.secret.len > 0) out_key_string(rpc->reply, "secret", bot.secret);
     out_key_string(rpc->reply, "path", db_name(rpc->task, HOOK_PATH, bot.token));
     return bot_settle(rpc->task, &bot, 0);
 }
@@ -208,16 +214,23 @@ const struct op_row HOOK_OPS[] = {
      .flags = OP_SPEAKS,
      .does = "Creates an incoming webhook. This adds a bot to the group, and returns a URL through "
              "which other tools post as that bot.",
-     .fields =
-         FIELDS(REQUIRED("c", CHAT, "the group"),
-                REQUIRED("name", STRING, "the bot's display name", .max = ACCOUNT_NAME_BYTES_MAX),
-                OPTIONAL("mentions", BOOL,
-                         "`true`: mentions in its messages, such as `@channel`, notify people")),
+     .fields = FIELDS(
+         REQUIRED("c", CHAT, "the group"),
+         REQUIRED("name", STRING, "the bot's display name", .max = ACCOUNT_NAME_BYTES_MAX),
+         OPTIONAL("format", CHOICE,
+                  "what the tools [send](PROTOCOL.md#incoming-webhooks): `slack` (the default), "
+                  "`markdown` or `github`",
+                  CHOICES(HOOK_FORMAT_NAMES)),
+         OPTIONAL("mentions", BOOL,
+                  "`true`: mentions in its messages, such as `@channel`, notify people")),
      .answers =
          FIELDS(ALWAYS("u", "user",
                        "the webhook's bot; removing this bot from the group disables the webhook"),
                 ALWAYS("path", "string",
-                       "the path of the webhook's URL on this server; it is returned only once")),
+                       "the path of the webhook's URL on this server; it is returned only once"),
+                MAYBE("secret", "string",
+                      "for `github`: the secret with which GitHub must sign its requests; it is "
+                      "returned only once")),
      .example = "{\"c\":\"<GROUP>\",\"name\":\"Monitoring\"}",
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"path\":\"/hooks/abcdefghijklmno.SECRET\"}"},
 

@@ -34,7 +34,8 @@ enum {
     STANDBY_MS = 10 * 1000,
     BACKOFF_FIRST_MS = 1000, /* The first retry delay; doubles with each failure. */
     BACKOFF_MAX_MS = 10 * 60000,
-    RETRY_MS = 1000, /* The delay after a failed log store request. */
+    RETRY_MS = 1000,     /* The delay after a failed log store request. */
+    SUSPENDED_MS = 5000, /* How often a suspended webhook checks whether it has a new owner. */
     /* A page of events older than this is read again, because its events may have been deleted or
      * the bot removed. */
     FRESH_MS = 2000,
@@ -48,6 +49,7 @@ struct lease {
     seq_t done;         /* The last event that was delivered. */
     seq_t written;      /* The last stored value of `done`. */
     int64_t failing_ms; /* When deliveries began to fail, or 0. */
+    unsigned status;    /* See struct relay_progress. */
 };
 
 struct relay {
@@ -159,10 +161,11 @@ static void lease_write_as(struct relay *relay, uint64_t owner, int64_t pause_ms
     struct buf value = {0};
     lease->owner = owner;
     lease->until_ms = now_of(relay) + pause_ms + LEASE_MS;
-    buf_u64(&value, lease->owner);
-    buf_u64(&value, (uint64_t)lease->until_ms);
-    buf_varint(&value, lease->done);
-    buf_u64(&value, (uint64_t)lease->failing_ms);
+    /* The event that failed may have been skipped since, for example because it expired. */
+    if (relay->head != 0 && lease->done >= relay->head) lease->failing_ms = 0;
+    relay_progress_encode(&(struct relay_progress){owner, lease->until_ms, lease->done,
+                                                   lease->failing_ms, lease->status},
+                          &value);
     const struct slice key = KEY(HOOKS_PROGRESS, slice_str(relay->id));
     const struct txn_check check = {.kind = TXN_IF_VERSION, .key = key, .number = lease->version};
     const struct txn_set set = {.key = key, .value = buf_bytes(&value)};
@@ -218,12 +221,16 @@ static void lease_take(struct relay *relay)
 
 static void lease_changed(struct relay *relay, const struct item_view *item)
 {
-    struct reader r = reader_of(item->value);
-    struct lease lease = {.owner = read_u64(&r), .version = item->version};
-    lease.until_ms = (int64_t)read_u64(&r);
-    lease.done = read_varint(&r);
-    lease.failing_ms = (int64_t)read_u64(&r);
-    if (r.failed || item->dropped || item->version <= relay->lease.version) return;
+    struct relay_progress stored;
+    if (item->dropped || item->version <= relay->lease.version ||
+        relay_progress_decode(item->value, &stored) != 0)
+        return;
+    struct lease lease = {.owner = stored.holder,
+                          .version = item->version,
+                          .until_ms = stored.until_ms,
+                          .done = stored.done,
+                          .failing_ms = stored.failing_ms,
+                          .status = stored.status};
     /* For our own write, only record the version, in case the response to the write was lost. */
     if (lease.owner == relay->all->self) {
         relay->lease.version = item->version;
@@ -248,28 +255,19 @@ static void delete_webhook(struct task *task, struct relay *relay)
     relay_idle(relay, db_commit(txn) == 0 ? BACKOFF_MAX_MS : RETRY_MS);
 }
 
-/* Delete a webhook, after posting the reason to its group. An error in posting is ignored, since
- * the bot may have been removed. */
-static void disable(struct task *task, struct relay *relay, struct slice reason)
+/* Delete a webhook after a 410 response, and say so in its group. An error in posting is ignored,
+ * since the bot may have been removed. */
+static void disable(struct task *task, void *arg)
 {
+    struct relay *relay = arg;
     struct buf *fields = task_buf(task);
-    struct slice text = task_format(task, "This webhook was disabled because %.*s.",
-                                    (int)reason.len, (const char *)reason.data);
+    struct slice text =
+        slice_str("This webhook was disabled because its server returned HTTP 410.");
     const char *key = is_slack_key(relay->to.secret) ? relay->id : "ended";
     hook_send_fields(fields, relay->to.chat, key, text, slice_str(""));
     if (!relay->all->stopped)
         (void)rpc_call(task, relay->worker, relay->to.bot, "send", buf_bytes(fields));
     delete_webhook(task, relay);
-}
-
-static void give_up(struct task *task, void *arg)
-{
-    struct relay *relay = arg;
-    const struct outgoing_request *last = &relay->request;
-    disable(task, relay,
-            last->status > 0
-                ? task_format(task, "its server returned HTTP %d", last->status)
-                : task_format(task, "its server could not be reached (%s)", last->why));
 }
 
 /* ---- posting an event ---- */
@@ -299,9 +297,10 @@ static void post_done(struct outgoing_request *request)
         return;
     }
     if (lease->failing_ms == 0) lease->failing_ms = now_ms;
-    if (request->status == 410 || now_ms - lease->failing_ms > RELAY_GIVE_UP_MS) {
+    lease->status = request->status > 0 ? (unsigned)request->status : 0;
+    if (request->status == 410) {
         relay->worker->stats.dropped[DROPPED_WEBHOOK]++;
-        start_task(relay, give_up);
+        start_task(relay, disable);
         return;
     }
     int64_t pause_ms = (int64_t)BACKOFF_FIRST_MS
@@ -447,16 +446,16 @@ static void post_next(struct relay *relay)
 /* ---- reading events ---- */
 
 /* Read the next page of events. Returns ERR_REJECTED or ERR_NO_STREAM if the bot was removed from
- * the group, or the group is encrypted. Returns ERR_NOT_FOUND if the group is private and the bot's
- * owner is not a member, because the owner could otherwise keep reading it. */
+ * the group, or the group is encrypted. Returns ERR_PERM while the webhook is suspended, which
+ * includes that the group is private and the owner could otherwise keep reading it. */
 static int read_page(struct task *task, struct relay *relay)
 {
     struct slice bot = relay->to.bot, chat = relay->to.chat;
     struct txn_check member = {.kind = TXN_IF_PRESENT, .key = db_name(task, CHAT_MEMBER, bot)};
     struct permit permit = {.chat = chat};
     int err = permit_await(task, &permit, relay->worker, bot);
-    if (permit.refusal == REFUSAL_OFF) {
-        /* A deactivated bot may be reactivated, so keep the webhook as long as the bot is a
+    if (permit.refusal == REFUSAL_OFF || permit.refusal == REFUSAL_SUSPENDED) {
+        /* The bot may be reactivated or adopted, so keep the webhook as long as the bot is a
          * member. */
         struct store_query head = {
             .kind = STORE_HEAD, .stream = chat, .checks = &member, .checks_count = 1};
@@ -465,9 +464,12 @@ static int read_page(struct task *task, struct relay *relay)
     }
     if (err != 0) return permit.refusal == REFUSAL_CHAT ? ERR_REJECTED : ERR_CANCELED;
 
+    struct slice owner = slice_str(permit.owner.id);
     struct item_view settings;
+    bool entitled = true;
     err = db_get(task, chat, slice_str(CHAT_SETTINGS), &settings);
-    if (err != 0) return err;
+    if (err == 0 && owner.len > 0) err = relay_may_own(task, &relay->to, owner, &entitled);
+    if (err != 0 || !entitled) return err != 0 ? err : ERR_PERM;
     struct chat_rules rules = chat_rules_of(task_copy(task, settings.value).data);
     relay->visible = rules.history_all ? 1 : permit.member.joined;
     /* A bot that was removed and added again must not see the events in between. */
@@ -476,14 +478,13 @@ static int read_page(struct task *task, struct relay *relay)
     struct store_query events = query_records(chat, relay->lease.done + 1, PAGE_EVENTS);
     events.limit_bytes = PAGE_BYTES;
     enum { CHECK_MEMBER, CHECK_NOT_ENCRYPTED, CHECK_OWNER };
-    struct slice owner = slice_str(permit.owner.id);
     const struct txn_check checks[] = {member,
                                        {TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)},
                                        {TXN_IF_PRESENT, .key = db_name(task, CHAT_MEMBER, owner)}};
     events.checks = checks;
     events.checks_count = owner.len > 0 && !rules.open ? CHECK_OWNER + 1 : CHECK_OWNER;
     err = db_query(task, &events);
-    if (err == ERR_REJECTED && events.failed == CHECK_OWNER) return ERR_NOT_FOUND;
+    if (err == ERR_REJECTED && events.failed == CHECK_OWNER) return ERR_PERM;
     if (err == ERR_RESET) relay->lease.done = events.head.first - 1; /* Skip expired events. */
     if (err != 0) return err;
     struct slice rows = buf_bytes(&events.rows);
@@ -515,7 +516,7 @@ static void read_events(struct task *task, void *arg)
     seq_t head = relay->head;
     int err = read_page(task, arg);
     /* A group that can be undeleted keeps its webhooks, although it has no members. */
-    if ((err == ERR_REJECTED || err == ERR_NOT_FOUND) &&
+    if ((err == ERR_REJECTED || err == ERR_PERM) &&
         db_get(task, relay->to.chat, slice_str(CHAT_UNDO_SINCE), &hidden) != 0)
         err = ERR_CANCELED;
     if (hidden.version != 0) relay->hidden_at = head;
@@ -523,8 +524,8 @@ static void read_events(struct task *task, void *arg)
         relay_idle(arg, 0);
     else if (err == ERR_REJECTED || err == ERR_NO_STREAM)
         delete_webhook(task, arg);
-    else if (err == ERR_NOT_FOUND)
-        disable(task, arg, slice_str("its creator is not in this private channel anymore"));
+    else if (err == ERR_PERM)
+        relay_idle(arg, SUSPENDED_MS);
     else
         relay_idle(arg, err == 0 || err == ERR_RESET ? 0 : RETRY_MS);
 }

@@ -17,6 +17,8 @@ enum { USERS_MAX = 62 };
 struct resolver {
     slack_name_fn name_of; /* May be NULL. */
     void *arg;
+    bool markdown;
+    size_t bytes_max;
     json_t *names; /* Display names by user id; JSON null if unknown. */
     json_t *mentions;
     json_t *groups; /* The mentions that may refer to user groups, formatted for `ment`. */
@@ -83,7 +85,8 @@ static struct slack_message convert(const json_t *tree, bool incomplete, struct 
                                     .arg = resolver,
                                     .bare_mentions = !typed_names_off,
                                     .incomplete = incomplete,
-                                    .bytes_max = SLACK_TEXT_BYTES_MAX};
+                                    .markdown = resolver->markdown,
+                                    .bytes_max = resolver->bytes_max ?: SLACK_TEXT_BYTES_MAX};
     struct slack_message message = {
         .all = json_is_text(json_object_get(tree, "response_type"), "in_channel")};
     resolver->names = json_object();
@@ -145,8 +148,11 @@ int slack_read_with(struct slice body, struct slice type, const struct slack_rea
     parse_quoted_lists(tree, &incomplete);
     expand_markdown_text(tree);
     if (reader->clickable) controls_extract(tree, &controls);
-    struct slack_message message = convert(
-        tree, incomplete, &(struct resolver){.name_of = reader->name_of, .arg = reader->arg});
+    struct slack_message message = convert(tree, incomplete,
+                                           &(struct resolver){.name_of = reader->name_of,
+                                                              .arg = reader->arg,
+                                                              .markdown = reader->markdown,
+                                                              .bytes_max = reader->bytes_max});
     controls_place(&controls, &message.text);
     message.controls = controls;
     const json_t *replace = json_object_get(tree, "replace_original");

@@ -40,7 +40,9 @@ struct slack_reader {
      * ids, and may suspend the task. */
     slack_name_fn name_of;
     void *arg;
-    bool clickable; /* Buttons and menus become the message's `controls`, not only labels. */
+    bool clickable;   /* Buttons and menus become the message's `controls`, not only labels. */
+    bool markdown;    /* `text` and the attachments are Markdown instead of mrkdwn. */
+    size_t bytes_max; /* Where to truncate the text, or 0 for SLACK_TEXT_BYTES_MAX. */
 };
 /* Like slack_read. After ERR_NOT_FOUND, out->deletes is still set. */
 MUST_CHECK int slack_read_with(struct slice body, struct slice type,

@@ -2,9 +2,10 @@
 #include "chatd/health/accounts.h"
 
 #include "chatd/admin/people.h"
+#include "chatd/bots/ownership.h"
 #include "chatd/db/group_state.h"
 #include "chatd/db/roster.h"
-#include "chatd/health/facts.h"
+#include "chatd/health/checks.h"
 #include "chatd/live/permit.h"
 #include "chatd/proto/out.h"
 #include "log/base/bytes.h"
@@ -13,6 +14,7 @@ enum {
     PAUSE_MS = 20, /* After each bot, and after each page of people. */
     BOTS_MAX = 64, /* In the report. */
     BOT_NAME_BYTES_MAX = 80,
+    FAILING_MS = 3 * 60000, /* A receiver that is only restarting is not worth a warning. */
     PAGES_PER_RUN = 20,
     DAY_MS = 24 * 3600 * 1000,
 };
@@ -54,8 +56,8 @@ static void notify_channel(struct task *task, struct slice chat, const char *nam
     out_key_string(
         body, "text",
         task_format(task,
-                    "The webhook `%s` is suspended, so its messages no longer arrive. An "
-                    "admin can resume it with \"Take ownership\".",
+                    "The integration `%s` is suspended, because its owner lost access. An "
+                    "administrator can resume it with \"Take ownership\".",
                     name));
     out_object_end(body);
     notice_encode(payload, slice_str("operator"), buf_bytes(body));
@@ -72,12 +74,16 @@ static int check_bot(struct task *task, struct worker *worker, struct slice id, 
                      json_t *chats)
 {
     struct permit *permit = task_alloc(task, sizeof(*permit));
-    struct slice stream = db_name(task, USER_STREAM, id), hash, chat;
+    struct slice stream = db_name(task, USER_STREAM, id);
+    struct ownership found;
     struct item_view item;
     int err = permit_await(task, permit, worker, id);
-    if (permit->refusal != REFUSAL_SUSPENDED) return err == ERR_PERM ? 0 : err;
-    err = db_get(task, stream, slice_str(USER_HOOK), &item);
-    if (err == 0 && item.version != 0 && hook_decode(item.value, &hash, &chat) == 0) {
+    if (err != 0 && err != ERR_PERM) return err;
+    if (permit->owner.id[0] == '\0') return 0;
+    err = ownership_read(task, id, permit, &found);
+    if (err != 0 || !found.suspended) return err;
+    struct slice chat = found.chat;
+    if (chat.len > 0) {
         err = db_get(task, chat, db_name(task, CHAT_MEMBER, id), &item);
         if (err != 0 || item.version == 0) return err; /* It was removed from its channel. */
         json_object_setn_new(chats, id.data, id.len, json_stringn(chat.data, chat.len));
@@ -113,6 +119,24 @@ static void scan_bots(struct task *task, struct worker *worker)
             notify_channel(task, slice_str(json_string_value(chat)),
                            json_string_value(json_object_get(names, id)));
     }
+}
+
+static void scan_webhooks(struct task *task)
+{
+    json_t *failing, *found = db_json(task, json_object()), *webhook;
+    const char *id;
+    if (relays_failing(task, FAILING_MS, &failing) != 0) return;
+    json_object_foreach(failing, id, webhook)
+    {
+        struct item_view name;
+        if (json_object_size(found) == BOTS_MAX) break;
+        if (db_get(task, KEY(USER_STREAM, json_member_slice(webhook, "bot")), slice_str(USER_NAME),
+                   &name) != 0)
+            return;
+        json_object_set_new(webhook, "name", json_string(quotable(task, name.value)));
+        json_object_set(found, id, webhook);
+    }
+    (void)!update_report(task, REPORT_FAILING_WEBHOOKS, json_object_size(found) > 0 ? found : NULL);
 }
 
 /* ---- LDAP ---- */
@@ -158,5 +182,6 @@ void account_scan_run(struct task *task, struct worker *worker, struct account_s
         *scan = (struct account_scan){0};
     else if (env_now_ms(task->env) >= scan->due_ms)
         scan_people(task, scan);
+    scan_webhooks(task);
     scan_bots(task, worker);
 }

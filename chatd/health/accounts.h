@@ -1,5 +1,5 @@
-/* chatd/health/accounts.h -- finds accounts that have stopped working: suspended bots, and LDAP
- * accounts that no front-end syncs.
+/* chatd/health/accounts.h -- finds accounts that have stopped working: suspended bots, failing
+ * outgoing webhooks, and LDAP accounts that no front-end syncs.
  *
  * The scans are too slow for `parley status`, so one front-end runs them and stores reports.
  * Thread: the worker's. Errors: a failed scan leaves its report unchanged. Tests: outage_test. */
@@ -15,7 +15,7 @@ struct account_scan {
     uint64_t due_ms;
 };
 
-/* Run both scans. `lacks_ldap` is the result of health_lacks_ldap. Calls must not overlap. */
+/* Run the scans. `lacks_ldap` is the result of health_lacks_ldap. Calls must not overlap. */
 void account_scan_run(struct task *task, struct worker *worker, struct account_scan *scan,
                       bool lacks_ldap);
 

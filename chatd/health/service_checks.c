@@ -189,6 +189,30 @@ void check_bot_suspended(const struct health_facts *facts, struct buf *lines)
     }
 }
 
+void check_webhook_failing(const struct health_facts *facts, struct buf *lines)
+{
+    json_t *all =
+        json_object_get(json_object_get(facts->reports, REPORT_FAILING_WEBHOOKS), "found");
+    const char *id;
+    const json_t *webhook;
+    json_object_foreach(all, id, webhook)
+    {
+        int64_t for_ms = facts->now_ms - health_number(webhook, "since_ms");
+        int64_t status = health_number(webhook, "status");
+        buf_printf(lines, "%s" END_OF_SUBJECT "the outgoing webhook `%s` has been failing for %s, ",
+                   id, json_member_text(webhook, "name"), DURATION_TEXT(for_ms > 0 ? for_ms : 0));
+        if (status != 0)
+            buf_printf(lines, "because its server returns HTTP %" PRId64, status);
+        else
+            buf_str(lines, "because its server cannot be reached");
+        buf_printf(lines,
+                   ADVICE
+                   "Repair that server, and the waiting events arrive within 10 minutes. Or "
+                   "run `parley bot remove %s`\n",
+                   json_member_text(webhook, "bot"));
+    }
+}
+
 /* ---- buckets ---- */
 
 void check_files_bucket(const struct health_facts *facts, struct buf *lines)

@@ -342,7 +342,10 @@ void access_join(struct session *session, const struct admission *admission)
     session->access.joined = true;
     env_timer_init(&session->access.lease_timer, watch_leases);
     watch_leases(&session->access.lease_timer);
-    if (admission->permit.owner.id[0] != '\0') owner_follow(session, &admission->permit.owner);
+    /* A webhook outlasts its owner, and each of its requests has its own access check. */
+    const struct permit_owner *owner = &admission->permit.owner;
+    bool by_url = owner->group[0] != '\0' && session->access.credential.kind == CREDENTIAL_NONE;
+    if (owner->id[0] != '\0' && !by_url) owner_follow(session, owner);
     if (session->person->barred > session->access.version)
         conn_close(session->conn, CLOSE_AWAY, WHY_CHANGED);
     else

@@ -1,8 +1,10 @@
 /* chatd/live/permit.c -- see permit.h. Calls chatd/db/access_rows.c and the log client. */
 #include "chatd/live/permit.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/bots/command.h"
 #include "chatd/db/access_rows.h"
 #include "chatd/worker.h"
 
@@ -268,26 +270,77 @@ struct owner_permit {
     struct permit *bot;
 };
 
-/* A bot works only while its owner still has the right to create it. A webhook's owner must be an
- * admin of its group. Any other bot's owner must be an administrator of the organization. */
+static void webhook_ban_read(struct client_query *query, int err)
+{
+    struct permit *permit = permit_of(query);
+    if (err != 0 && err != ERR_NO_STREAM)
+        finish(permit, err);
+    else if (slice_equal(found(query).key, KEY(CHAT_BAN, slice_str(permit->owner.id))))
+        refuse(permit, REFUSAL_SUSPENDED);
+    else
+        check_membership(permit);
+}
+
+/* The bot has a webhook URL, and its owner has lost their rights. A slash command is suspended,
+ * because its server gets what users type. An incoming webhook keeps working, unless its owner,
+ * who knows the URL, could use it to evade a ban. */
+static void commands_read(struct client_query *query, int err)
+{
+    struct permit *permit = permit_of(query);
+    enum refusal refusal = permit->refusal;
+    permit->refusal = REFUSAL_NONE;
+    if (err != 0 && err != ERR_NO_STREAM)
+        finish(permit, err);
+    else if (commands_include(buf_bytes(&query->query.rows), permit_user(permit)))
+        refuse(permit, refusal);
+    else
+        read_one(permit,
+                 (struct store_query){.stream = slice_str(permit->owner.group),
+                                      .prefix = KEY(CHAT_BAN, slice_str(permit->owner.id))},
+                 webhook_ban_read);
+}
+
+/* `refusal` applies if the bot turns out to be a slash command. */
+static void check_orphaned_webhook(struct permit *permit, enum refusal refusal)
+{
+    char prefix[sizeof(HOOKS_COMMAND "/") + CHAT_BYTES_MAX];
+    snprintf(prefix, sizeof(prefix), HOOKS_COMMAND "%s/", permit->owner.group);
+    buf_free(&permit->state.query.query.rows);
+    permit->refusal = refusal;
+    permit->state.query = (struct client_query){
+        .query = query_attributes(slice_str(HOOKS_STREAM), slice_str(prefix), COMMANDS_MAX),
+        .deadline_ms = permit->deadline_ms,
+        .done = commands_read};
+    client_query(permit->state.worker->client, &permit->state.query);
+}
+
+/* A bot that reads messages works only while its owner still has the right to create it. A
+ * command's owner must be an admin of its group. Any other bot's owner must be an administrator of
+ * the organization. */
 static void owner_checked(struct permit *owner, int err)
 {
     struct owner_permit *asked = CONTAINER_OF(owner, struct owner_permit, permit);
     struct permit *bot = asked->bot;
     bot->owner.checked = (struct tail_position){owner->state.head.last, owner->state.head.version};
+    bool muted = silenced(owner);
     bool entitled = owner->chat.len == 0
                         ? owner->user.admin
-                        : owner->member.role >= ROLE_ADMIN && !silenced(owner) && !guest(owner);
-    bool unconfirmed = owner->refusal == REFUSAL_UNCONFIRMED;
-    bot->user.leases = owner->user.leases;
+                        : owner->member.role >= ROLE_ADMIN && !muted && !guest(owner);
+    /* An operator can give a webhook's bot a token too, with which it does read. */
+    bool by_url = owner->chat.len > 0 && bot->credential.kind == CREDENTIAL_NONE;
+    enum refusal refusal =
+        owner->refusal == REFUSAL_UNCONFIRMED ? REFUSAL_UNCONFIRMED : REFUSAL_SUSPENDED;
+    if (!by_url) bot->user.leases = owner->user.leases;
     permit_end(owner);
     free(asked);
     if (err != 0 && err != ERR_PERM)
         finish(bot, err);
-    else if (err != 0 || !entitled)
-        refuse(bot, unconfirmed ? REFUSAL_UNCONFIRMED : REFUSAL_SUSPENDED);
-    else
+    else if (err == 0 && entitled)
         check_membership(bot);
+    else if (by_url && !muted)
+        check_orphaned_webhook(bot, refusal);
+    else
+        refuse(bot, refusal);
 }
 
 static void hook_loaded(struct client_query *query, int err)

@@ -20,13 +20,13 @@ static void finish(struct converter *c, struct buf *out)
  * show them. */
 void slack_convert(const struct slack_options *options, const json_t *message, struct buf *out)
 {
-    struct converter c = converter_of(options, TEXT_MRKDWN);
+    struct converter c = converter_of(options, options->markdown ? TEXT_MARKDOWN : TEXT_MRKDWN);
     bool styled = !json_is_false(json_object_get(message, "mrkdwn"));
     c.fallback = json_member_slice(message, "text");
     blocks_put(&c, json_object_get(message, "blocks"));
     if (c.needs_fallback || trimmed(buf_bytes(&c.doc.text)).len == 0) {
         doc_newline(&c.doc);
-        text_put(&c, c.fallback, styled ? TEXT_MRKDWN : TEXT_UNSTYLED | TEXT_NAMES, 0);
+        text_put(&c, c.fallback, styled ? c.syntax : TEXT_UNSTYLED | TEXT_NAMES, 0);
     }
     attachments_put(&c, json_object_get(message, "attachments"));
     finish(&c, out);

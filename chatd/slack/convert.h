@@ -40,6 +40,7 @@ struct slack_options {
     bool (*resolve)(void *arg, const struct slack_mention *mention, struct buf *name);
     void *arg;
     bool bare_mentions; /* Also treat a plain @name as a mention, like Slack's `link_names`. */
+    bool markdown;      /* For slack_convert: strings are Markdown, as in Mattermost, not mrkdwn. */
     bool incomplete;    /* Mark the result as truncated, because the caller dropped part of it. */
     /* Longer results are truncated (markdown.h). Must be over 100, or 0 for no limit. */
     size_t bytes_max;

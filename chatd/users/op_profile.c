@@ -4,6 +4,7 @@
  * organization restricts visibility (chatd/live/visibility.h). */
 #include "chatd/accounts/address.h"
 #include "chatd/accounts/email.h"
+#include "chatd/bots/ownership.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/timers.h"
 #include "chatd/live/visibility.h"
@@ -57,6 +58,14 @@ static int write_address(struct rpc *rpc, struct slice user)
     return err;
 }
 
+static void write_ownership(struct rpc *rpc, struct slice bot, const struct permit *permit)
+{
+    struct ownership found;
+    if (ownership_read(rpc->task, bot, permit, &found) != 0) return; /* The name matters more. */
+    if (found.suspended) out_key_bool(rpc->reply, "suspended", true);
+    if (found.kind == INTEGRATION_INCOMING) out_key_bool(rpc->reply, "webhook", true);
+}
+
 /* Write a user's profile to the response. An unknown user gets an empty profile. */
 static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank, bool with_address)
 {
@@ -91,7 +100,7 @@ static int reply_profile(struct rpc *rpc, struct slice user, bool with_rank, boo
     struct slice login = find_item(rows, slice_str(USER_LOGIN_NOTICE)).value;
     if (login.len > 0 && slice_equal(user, rpc->user))
         out_key_raw(rpc->reply, "login_changed", login);
-    if (permit->refusal == REFUSAL_SUSPENDED) out_key_bool(rpc->reply, "suspended", true);
+    if (id_is_bot(user) && !deactivated) write_ownership(rpc, user, permit);
     return with_address && !deactivated ? write_address(rpc, user) : 0;
 }
 
@@ -195,6 +204,7 @@ static const struct field PROFILE_FIELDS[] = {
     MAYBE("login_changed", "object",
           "the latest change of the user's login by somebody else, in the same form as `reset`"),
     MAYBE("suspended", "bool", "`true` for a bot that is [suspended](PROTOCOL.md#bots)"),
+    MAYBE("webhook", "bool", "`true` for the bot of an incoming webhook"),
     ALWAYS("ver", "int", "the version of the profile; 0 if it was never set"),
     {0}};
 

@@ -22,7 +22,7 @@ PUSH_KEYS = {"auth": "BTBZMqHH6r4Tts7J_aSIgg",
 UNMARKED = {
     "ids and positions": r".*:(must|pos|what|c|u|user|users|dev|device|id|from|next|iv|ment|master_key|session)"
                          r"|send:fwd|note:to|keys.claim:devices|org.set:channels|mention.mark:.*|hist.batch:pages"
-                         r"|usergroup.set:add|invite.new:channels",
+                         r"|usergroup.set:add|invite.new:channels|integrations:owners",
     "a fixed syntax": r".*:(tz|sha256)|push.set:quiet(_days)?|push.add:keys|chat.mine:mute|admin.set:value"
                       r"|find:has|activity:kinds|hello:v|timer\.\w+:repeat",
     "names something that exists": r"usergroup.(get|members|delete|link|unlink):handle|emoji.(get|remove):names?"

@@ -1,4 +1,5 @@
 """Incoming webhooks with real senders: curl, and Prometheus Alertmanager."""
+import hmac
 import http.server
 import json
 import os
@@ -6,14 +7,17 @@ import re
 import subprocess
 import threading
 import unittest
+import uuid
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import parse_qs, urlencode
 
 from kit import FRONT, HERE, PORT, WORK, User, cli, dev, helper, main, request, serve, until
+from kit.group_dm import status
 
 MANUAL = Path(__file__).resolve().parents[3] / "admin/docs/integrations.md"
 ALERTMANAGER = f"127.0.0.1:{PORT + 9}"
-TRUNCATED = "\n\u2026 (message truncated)"
+ATTACHED = "\n\u2026 (the full text is attached)"
 dev(env={**os.environ, "CHATD_WORKERS": "2"}).ok()
 ALICE = User("alice")
 
@@ -23,13 +27,18 @@ class Webhook:
 
     def __init__(self, name, *options):
         self.chat = ALICE.ask("chat.new", key=name, title=name)["c"]
-        self.url = helper("webhook", "add", name, "--chat", self.chat, "--url", FRONT, *options).strip()
+        added = json.loads(helper("webhook", "add", name, "--chat", self.chat, "--url", FRONT, "--json", *options))
+        self.url, self.bot, self.secret = added["url"], added["user"], added.get("secret")
 
     def messages(self):
         return [event for event in ALICE.events(self.chat) if event["k"] == "msg"]
 
     def texts(self):
         return [event["b"]["text"] for event in self.messages()]
+
+    def attached(self, event: dict) -> str:
+        (file,) = event["media"]
+        return request(f"/v1/files/{file['id']}", None, ALICE.auth)[2].decode()
 
     def shell(self, line, body=b""):
         """Run a shell command in which URL stands for the webhook, and return its output."""
@@ -75,7 +84,7 @@ class Curl(unittest.TestCase):
             self.assertEqual(hook.shell(re.sub(r"https://\S+/hooks/\S+", "URL", line)), "ok", line)
         self.assertEqual(len(hook.texts()), len(lines))
 
-    def test_a_mebibyte_is_truncated_and_posted(self):
+    def test_a_mebibyte_becomes_a_file(self):
         hook = Webhook("large")
         body = json.dumps({"username": "n" * 500, "text": '"quoted"\n' * 87000}).ljust(2**20).encode()
         post = "curl URL --data-binary @- -w ' %{http_code}'"
@@ -84,7 +93,16 @@ class Curl(unittest.TestCase):
         self.assertRegex(hook.shell(post, body + b" "), r"1 MiB\s+413")
         first, second = [event["b"] for event in hook.messages()]
         self.assertEqual((first, first["as"]), (second, "n" * 64))
-        self.assertTrue(first["text"].endswith('\n"quoted"' + TRUNCATED))
+        self.assertTrue(first["text"].endswith('\n"quoted"' + ATTACHED))
+        self.assertEqual(hook.attached(hook.messages()[1]), ('"quoted"\n' * 87000).strip())
+
+    def test_a_long_text_is_posted_once_if_it_is_repeated(self) -> None:
+        hook, text = Webhook("repeated"), "a_b *c\n" * 3000 + "end"
+        body = json.dumps({"text": text}).encode()
+        with ThreadPoolExecutor(4) as pool:
+            answers = pool.map(lambda _: request(hook.url, body, {"Idempotency-Key": "1"})[2], range(4))
+        self.assertEqual(list(answers), [b"ok"] * 4)
+        self.assertEqual([hook.attached(event) for event in hook.messages()], [text])
 
     def test_slow_mode_says_how_long_to_wait_and_spares_an_admin(self):
         hook = Webhook("slow")
@@ -105,6 +123,95 @@ class Curl(unittest.TestCase):
             self.assertEqual(request(hook.url, json.dumps(body).encode())[2], b"ok")
         self.assertNotIn("ment", quiet.messages()[0])
         self.assertEqual(allowed.messages()[0]["ment"], ["alice", "@all"])
+
+
+class Bots(unittest.TestCase):
+    def test_a_bot_may_mention_everyone_in_a_large_channel(self) -> None:
+        chat = ALICE.ask("chat.new", key="crowd", title="Crowd", users=[f"user{i}" for i in range(100)])["c"]
+        added = json.loads(helper("bot", "add", "Pager", "--chat", chat, "--json"))
+        User(added["user"], added["token"]).do("send", c=chat, key="1", k="msg", b={"text": "down"}, ment=["@all"])
+        self.assertEqual(ALICE.events(chat)[-1]["mentions"], ["@all"])
+
+    def test_only_people_are_given_a_channel(self) -> None:
+        hook = Webhook("owned")
+        self.assertEqual(status(ALICE.ask("chat.owner", c=hook.chat, user=hook.bot)), 422)
+        self.assertIn("is a bot", cli("chat", "owner", hook.chat, hook.bot, *HERE).stderr)
+
+        added = json.loads(helper("bot", "add", "Founder", "--json"))
+        bot = User(added["user"], added["token"])
+        chat = bot.ask("chat.new", key="own", title="Founded", users=["alice"])["c"]
+        bot.do("chat.role", c=chat, users=["alice"], role="admin")
+        ALICE.do("chat.owner", c=chat, user="alice")
+        self.assertEqual(ALICE.ask("chat.get", c=chat)["role"], "owner")
+
+
+class Formats(unittest.TestCase):
+    SITE = "https://github.example"
+    COMMON = {"repository": {"full_name": "acme/app", "html_url": f"{SITE}/acme/app"},
+              "sender": {"login": "dev", "html_url": f"{SITE}/dev"}}
+    REPOSITORY = f"[acme/app]({SITE}/acme/app): "
+    SENDER = f"{REPOSITORY}[dev]({SITE}/dev) "
+
+    def deliver(self, hook: Webhook, event: str, payload: dict, form: bool = False, **headers: str) -> tuple[int, str]:
+        text = json.dumps(payload | self.COMMON)
+        body = (urlencode({"payload": text}) if form else text).encode()
+        code, _, answer = request(hook.url, body, {
+            "Content-Type": "application/x-www-form-urlencoded" if form else "application/json",
+            "X-GitHub-Event": event, "X-GitHub-Delivery": str(uuid.uuid4()),
+            "X-Hub-Signature-256": "sha256=" + hmac.new(hook.secret.encode(), body, "sha256").hexdigest()} | headers)
+        return code, answer.decode()
+
+    def test_markdown_keeps_headings_tables_and_italics(self) -> None:
+        hook = Webhook("markdown", "--format", "markdown")
+        text = "#### Nightly build\n*Two* tests failed\n\n| test | result |\n|---|---|\n| a | **bad** |"
+        for body in {"text": text}, {"attachments": [{"text": text}]}:
+            self.assertEqual(request(hook.url, json.dumps(body).encode())[2], b"ok")
+        self.assertEqual([event["b"] for event in hook.messages()], [{"text": text}] * 2)
+
+    def test_github_events_are_shown_or_ignored(self) -> None:
+        hook, url = Webhook("events", "--format", "github"), f"{self.SITE}/x"
+        item = {"number": 7, "title": "Fix it", "html_url": url}
+        run = {"run_number": 3, "name": "CI", "html_url": url, "head_branch": "main"}
+        commits = [{"message": f"Step {i}\n\nDetails", "url": url} for i in range(6)]
+        cases = [
+            ("ping", {"zen": "Hello"}, None),
+            ("star", {"action": "created"}, None),
+            ("push", {"ref": "refs/heads/main", "compare": url, "commits": commits, "forced": True},
+             f"{self.SENDER}force-pushed [6 commits]({url}) to `main`"
+             + "".join(f"\n- [Step {i}]({url})" for i in range(5)) + "\n- \u2026"),
+            ("push", {"ref": "refs/heads/old", "deleted": True, "commits": []},
+             f"{self.SENDER}deleted the branch `old`"),
+            ("push", {"ref": "refs/tags/v1", "created": True, "commits": []}, f"{self.SENDER}created the tag `v1`"),
+            ("pull_request", {"action": "closed", "pull_request": item | {"merged": True}},
+             f"{self.SENDER}merged the pull request [#7 Fix it]({url})"),
+            ("pull_request", {"action": "synchronize", "pull_request": item}, None),
+            ("issues", {"action": "opened", "issue": item}, f"{self.SENDER}opened the issue [#7 Fix it]({url})"),
+            ("issues", {"action": "closed", "issue": item | {"title": "a\u2063_b_\u2063c\n# d"}},
+             f"{self.SENDER}closed the issue [#7 a_b_c]({url})"),
+            ("release", {"action": "created", "release": {"tag_name": "v1", "html_url": url}}, None),
+            ("release", {"action": "published", "release": {"name": None, "tag_name": "v1", "html_url": url}},
+             f"{self.SENDER}published the release [v1]({url})"),
+            ("workflow_run", {"action": "completed", "workflow_run": run | {"conclusion": "success"}}, None),
+            ("workflow_run", {"action": "completed", "workflow_run": run | {"conclusion": "failure"}},
+             f"\U0001f534 {self.REPOSITORY}the workflow run [#3 CI]({url}) failed on `main`"),
+        ]
+        for i, (event, payload, text) in enumerate(cases):
+            self.assertEqual(self.deliver(hook, event, payload, form=i % 2 == 1), (200, "ok" if text else "ignored"))
+        self.assertEqual(hook.texts(), [text for *_, text in cases if text])
+
+    def test_github_needs_its_signature_and_is_posted_once(self) -> None:
+        hook = Webhook("signed", "--format", "github")
+        issue = {"action": "opened", "issue": {"number": 1, "title": "<!channel> @channel <@alice>"}}
+        for signature in "", "sha256=" + "0" * 64:
+            self.assertEqual(self.deliver(hook, "issues", issue, **{"X-Hub-Signature-256": signature}),
+                             (403, "invalid_signature"))
+        # A new URL keeps the format and the secret.
+        hook.url = FRONT + ALICE.ask("bot.adopt", user=hook.bot, c=hook.chat)["path"]
+        for _ in range(2):
+            self.assertEqual(self.deliver(hook, "issues", issue, **{"X-GitHub-Delivery": "1"}), (200, "ok"))
+        (event,) = hook.messages()
+        self.assertEqual(event["b"]["text"], f"{self.SENDER}opened the issue `#1 <!channel> @channel <@alice>`")
+        self.assertNotIn("ment", event)
 
 
 class Charsets(unittest.TestCase):
@@ -223,7 +330,8 @@ class Alertmanager(unittest.TestCase):
         (message,) = until(outage.texts)
         self.assertRegex(message, r"^\U0001f534 \*\*\[\[FIRING:250\] HostDown\]\(http://127")
         self.assertIn(f"\n**db000**: {description}\n", message)
-        self.assertTrue(message.endswith(description.strip() + TRUNCATED))
+        self.assertTrue(message.endswith(ATTACHED))
+        self.assertIn("**db249**: ", outage.attached(outage.messages()[0]))
         until(lambda: len(burst.texts()) >= 220)
         self.assertEqual((len(burst.texts()), len(set(burst.texts()))), (220, 220))
 

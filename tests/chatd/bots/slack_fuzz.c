@@ -1,9 +1,11 @@
-/* tests/chatd/bots/slack_fuzz.c -- fuzzes the webhook payload parser, which must not crash and must
- * produce valid message text. The first input byte selects whether the remaining bytes are the
+/* tests/chatd/bots/slack_fuzz.c -- fuzzes the webhook payload parsers, which must not crash and
+ * must produce valid message text. The first input byte selects whether the remaining bytes are the
  * `text` field or the whole body, and the declared charset. */
+#include "chatd/bots/github.h"
 #include "chatd/bots/slack.h"
 #include "chatd/proto/out.h"
 #include "chatd/slack/convert.h"
+#include "log/base/bytes.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
@@ -17,6 +19,40 @@ static void check_truncation(struct slice text)
     CHECK(out.len <= options.bytes_max);
     CHECK(utf8_valid_bytes(buf_bytes(&out)) == out.len);
     json_decref(message);
+    buf_free(&out);
+}
+
+/* Read `input` as a GitHub payload, and then as each text that strangers can write in one. */
+static void check_github(uint8_t selector, struct slice input)
+{
+    static const struct {
+        const char *name, *before, *after;
+    } EVENTS[] = {
+        {"push",
+         "{\"ref\":\"refs/heads/a\",\"commits\":[{\"url\":\"https://a.test\",\"message\":", "}]}"},
+        {"pull_request", "{\"action\":\"opened\",\"pull_request\":{\"title\":", "}}"},
+        {"issues",
+         "{\"action\":\"closed\",\"issue\":{\"html_url\":\"https://a.test\",\"title\":", "}}"},
+        {"release", "{\"action\":\"published\",\"release\":{\"html_url\":", "}}"},
+        {"workflow_run",
+         "{\"action\":\"completed\",\"workflow_run\":{\"conclusion\":\"failure\",\"head_branch\":",
+         "}}"},
+    };
+    size_t k = selector % ARRAY_COUNT(EVENTS);
+    struct slice name = slice_str(EVENTS[k].name);
+    struct buf body = {0}, out = {0};
+    (void)!github_read(name, input, slice_str(""), &out);
+    CHECK(utf8_valid_bytes(buf_bytes(&out)) == out.len);
+    out.len = 0;
+    buf_str(&body, EVENTS[k].before);
+    out_string(&body, input);
+    buf_str(&body, EVENTS[k].after);
+    CHECK(github_read(name, buf_bytes(&body), slice_str(""), &out) == 0);
+    CHECK(out.len <= SLACK_TEXT_BYTES_MAX);
+    CHECK(utf8_valid_bytes(buf_bytes(&out)) == out.len);
+    /* The text adds no line: only a push has a second one, for its commit. */
+    CHECK(memchr(out.data, '\n', out.len) == (k == 0 ? memrchr(out.data, '\n', out.len) : NULL));
+    buf_free(&body);
     buf_free(&out);
 }
 
@@ -40,7 +76,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
         buf_put(&body, rest.data, rest.len);
     }
     struct slice type = slice_str(TYPES[data[0] / 2 % ARRAY_COUNT(TYPES)]);
-    if (slack_read_with(buf_bytes(&body), type, &(struct slack_reader){.clickable = bytes & 1},
+    if (slack_read_with(buf_bytes(&body), type,
+                        &(struct slack_reader){.clickable = bytes & 1, .markdown = bytes & 2},
                         &message) == 0) {
         CHECK(message.text.len > 0 && message.text.len <= SLACK_TEXT_BYTES_MAX);
         CHECK(message.name.len <= SLACK_NAME_BYTES_MAX);
@@ -50,5 +87,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     }
     buf_free(&body);
     if (data[0] & 1) check_truncation(rest);
+    check_github(data[0] / 2, rest);
     return 0;
 }

@@ -256,8 +256,9 @@ test('parley token warns when its user id is the login of an account', LIMIT, as
     assert.equal((await sign('uma@example.org', cluster.address(9))).stderr, '', 'no cluster');
 });
 
-test('a webhook follows the rights of its owner until an admin adopts it', LIMIT, async () => {
+test("an incoming webhook outlasts its owner, but a command doesn't", LIMIT, async () => {
     const boss = cluster.user('boss');
+    await cluster.parley('user', 'role', 'boss', 'admin');
     const post = async (path) => {
         const reply = await fetch(cluster.origin(2) + path, {
             method: 'POST',
@@ -267,25 +268,46 @@ test('a webhook follows the rights of its owner until an admin adopts it', LIMIT
     };
     const losses = {
         banned: (c, user) => boss.ask('chat.ban', { c, users: [user] }),
-        demoted: (c, user) => boss.ask('chat.role', { c, users: [user], role: 'member' }),
         silenced: (c, user) => cluster.parley('user', 'mute', user, '--hours', '1'),
+        demoted: (c, user) => boss.ask('chat.role', { c, users: [user], role: 'member' }),
+        kicked: (c, user) => boss.ask('chat.kick', { c, users: [user] }),
         deactivated: (c, user) => cluster.parley('user', 'deactivate', user),
         erased: (c, user) => cluster.parley('user', 'erase', '--yes', user),
     };
     for (const [user, lose] of Object.entries(losses)) {
         const owner = cluster.user(user);
         const c = await group(boss, [owner]);
+        await cluster.parley('user', 'role', user, 'admin');
         await boss.ask('chat.role', { c, users: [user], role: 'admin' });
         const hook = await owner.ask('hook.new', { c, name: 'Alerts' });
-        assert.equal(await post(hook.path), 200);
+        const command = await owner.ask('command.add', { c, name: 'go', url: cluster.origin() });
+        assert.deepEqual([await post(hook.path), await post(command.path)], [200, 200]);
         await lose(c, user);
-        assert.equal(await post(hook.path), 403, user);
+        const punished = user === 'banned' || user === 'silenced';
+        assert.deepEqual(
+            [await post(hook.path), await post(command.path)],
+            [punished ? 403 : 200, 403],
+            user,
+        );
         const elsewhere = await group(boss, []);
-        assert.equal(await boss.status('bot.adopt', { user: hook.u, c: elsewhere }), 422);
-        const { path } = await boss.ask('bot.adopt', { user: hook.u, c });
-        assert.deepEqual([await post(hook.path), await post(path)], [404, 200]);
-        assert.equal(await boss.status('bot.adopt', { user: hook.u, c }), 403, 'not suspended');
+        for (const { u, path: old } of [hook, command]) {
+            assert.equal(await boss.status('bot.adopt', { user: u, c: elsewhere }), 422);
+            const { path } = await boss.ask('bot.adopt', { user: u, c });
+            assert.deepEqual([await post(old), await post(path)], [404, 200]);
+        }
     }
+});
+
+test("a group's admin cannot take over a command, nor a member a webhook", LIMIT, async () => {
+    const [head, deputy, plain] = ['head', 'deputy', 'plain'].map((id) => cluster.user(id));
+    await cluster.parley('user', 'role', 'head', 'admin');
+    const c = await group(head, [deputy, plain]);
+    await head.ask('chat.role', { c, users: ['deputy'], role: 'admin' });
+    const hook = await head.ask('hook.new', { c, name: 'Alerts' });
+    const command = await head.ask('command.add', { c, name: 'go', url: cluster.origin() });
+    assert.equal(await deputy.status('bot.adopt', { user: command.u, c }), 403);
+    assert.equal(await plain.status('bot.adopt', { user: hook.u, c }), 403);
+    assert.equal(await deputy.status('bot.adopt', { user: hook.u, c }), 200);
 });
 
 test('a bot is disconnected when its owner loses access', LIMIT, async () => {
@@ -365,7 +387,7 @@ test('a webhook that is retried after an edit has only the new text', LIMIT, asy
     assert.deepEqual(texts, ['secret', 'gone', undefined, 'gone']);
 });
 
-test('an outgoing webhook stops once its creator cannot read the channel', LIMIT, async (t) => {
+test('an outgoing webhook waits for a new owner who can read the channel', LIMIT, async (t) => {
     const texts = { '/invite': [], '/open': [] };
     const server = http.createServer(async (request, reply) => {
         texts[request.url].push(JSON.parse(Buffer.concat(await request.toArray())).data.b.text);
@@ -374,7 +396,7 @@ test('an outgoing webhook stops once its creator cannot read the channel', LIMIT
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.after(() => server.close().closeAllConnections());
     const [stayer, leaver] = [cluster.user('stayer'), cluster.user('leaver')];
-    await cluster.parley('user', 'role', 'leaver', 'admin');
+    for (const { id } of [stayer, leaver]) await cluster.parley('user', 'role', id, 'admin');
     for (const [path, received] of Object.entries(texts)) {
         const { c } = await stayer.ask('chat.new', {
             key: path,
@@ -384,15 +406,27 @@ test('an outgoing webhook stops once its creator cannot read the channel', LIMIT
         });
         await stayer.ask('chat.role', { c, users: ['leaver'], role: 'admin' });
         const url = `http://127.0.0.1:${server.address().port}${path}`;
-        await leaver.ask('webhook.add', { c, name: 'Archive', url });
+        const { u } = await leaver.ask('webhook.add', { c, name: 'Archive', url });
         await stayer.say(c, 'before');
         await until('the webhook works', () => received.includes('before'));
         await stayer.ask('chat.kick', { c, users: ['leaver'] });
         await stayer.say(c, 'after');
-        const announced = async () =>
-            JSON.stringify(await stayer.ask('hist', { c })).includes('webhook was disabled');
-        await until('an outcome', async () => received.includes('after') || announced());
-        assert.equal(received.includes('after'), path === '/open', path);
+        if (path === '/invite') {
+            await stayer.ask('chat.add', { c, users: ['leaver'] }); // Without the history.
+            const listed = await stayer.ask('integrations', {
+                kind: 'outgoing',
+                owners: ['leaver'],
+            });
+            assert.deepEqual(
+                listed.integrations.map((each) => [each.u, each.suspended, each.adoptable]),
+                [[u, true, true]],
+            );
+            assert.equal(await leaver.status('bot.adopt', { user: u }), 403);
+            assert.ok(!received.includes('after'));
+            assert.deepEqual(await stayer.ask('bot.adopt', { user: u }), { u });
+            await stayer.say(c, 'adopted');
+        }
+        await until('nothing was lost', () => received.includes('after'));
     }
 });
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/bots/relay.h"
 #include "chatd/db/rows.h"
 #include "chatd/operations.h"
 #include "log/base/bytes.h"
@@ -904,6 +905,28 @@ static void hear_addresses(void)
     json_decref(ask_ok(&alice, "user.get", fill("{\"user\":\"alice\",\"email\":true}")));
 }
 
+static void hear_webhooks(void)
+{
+    json_t *made = ask_ok(&alice, "chat.new", json_pack("{s:s}", "key", "webhooks"));
+    json_t *chat = json_object_get(made, "c");
+    json_t *in = ask_ok(&alice, "hook.new",
+                        json_pack("{s:O, s:s, s:s}", "c", chat, "name", "x", "format", "github"));
+    json_decref(ask_ok(&alice, "user.get", json_pack("{s:O}", "user", json_object_get(in, "u"))));
+    json_decref(ask_ok(&alice, "integrations", json_pack("{s:s}", "kind", "incoming")));
+    json_t *out = ask_ok(&alice, "webhook.add",
+                         json_pack("{s:O, s:s, s:s}", "c", chat, "name", "x", "url", site));
+    struct buf progress = {0};
+    relay_progress_encode(&(struct relay_progress){.done = 100, .failing_ms = 1}, &progress);
+    struct slice id = slice_str(json_string_value(json_object_get(out, "u")));
+    put_attribute(&cluster, HOOKS_STREAM,
+                  (struct txn_set){.key = KEY(HOOKS_PROGRESS, id), .value = buf_bytes(&progress)});
+    json_decref(ask_ok(&alice, "integrations", json_pack("{s:s}", "kind", "outgoing")));
+    buf_free(&progress);
+    json_decref(out);
+    json_decref(in);
+    json_decref(made);
+}
+
 static void expect_heard(const char *name, const struct field *field)
 {
     for (; field->name != NULL; field++)
@@ -931,6 +954,7 @@ Test(examples, all_fields_that_the_page_tells_are_heard)
     hear_people();
     hear_profiles();
     hear_invites();
+    hear_webhooks();
     hear_reports();
     hear_console();
     hear_files();

@@ -73,7 +73,8 @@ Test(hidden_groups, a_webhook_is_idle_while_its_group_is_hidden_and_resumes_afte
     cluster_advance(2 * 60 * 1000);
     group_queries_count = 0;
     cluster_advance(60 * 1000);
-    cr_expect_eq(group_queries_count, 0, "%u queries", group_queries_count);
+    /* The health check looks for suspended webhooks once a minute, with three queries. */
+    cr_expect_leq(group_queries_count, 3, "%u queries", group_queries_count);
     must("ann#", "chat.undelete", "'c':'$C'");
     must("ann#", "send", MESSAGE ",'key':'one'");
     for (bool arrived = false; !arrived; receiver_answer(&server, 200, "")) {

@@ -268,19 +268,19 @@ static void deactivate_ldap_account(void)
     MUST("user deactivate u/bob1");
 }
 
-static void deactivate_webhook_owner(void)
+static void mute_webhook_owner(void)
 {
     must("ann#", "hook.new", "'c':'$C','name':'Alerts`'");
-    MUST("user deactivate u/ann1");
+    MUST("user mute u/ann1 --hours 1");
 }
 
-static void activate_webhook_owner(void)
+static void unmute_webhook_owner(void)
 {
     must("bob#", "hist", "'c':'$C','from':1");
     cr_expect_eq(occurrences("is suspended"), 1, "the channel is told once");
     MUST("bot list");
     cr_expect_not_null(strstr(output, "(suspended)"), "%s", output);
-    MUST("user activate u/ann1");
+    MUST("user mute u/ann1 --hours 0");
 }
 
 static void remove_setting(const char *options)
@@ -379,8 +379,7 @@ static const struct fault_case {
     {1, 1, miss_three_backups_and_restart, "systemctl status", "job_overdue", NULL},
     {1, 1, skip_first_backup_and_restart, "no verified backup yet", "backup_old", NULL},
     {1, 1, add_ldap_account, "Nothing syncs the LDAP", "ldap_unsynced", deactivate_ldap_account},
-    {1, 1, deactivate_webhook_owner, "`Alerts ` is suspended", "bot_suspended",
-     activate_webhook_owner},
+    {1, 1, mute_webhook_owner, "`Alerts ` is suspended", "bot_suspended", unmute_webhook_owner},
     {1, 1, remove_bucket, "An old bucket remains", "bucket_leftover", forget_bucket},
     {1, 1, remove_cold_bucket, "the setting `cold-bucket`", "bucket_leftover", NULL},
     {1, 1, remove_index, "An old search index remains", "search_leftover", delete_index},
@@ -412,13 +411,49 @@ Test(outage, health_messages_come_only_from_front_ends_that_have_them_on)
     set_up(1, 2);
     relaunch(1, "--health-messages off");
     relaunch(2, "--health-messages off");
-    deactivate_webhook_owner();
+    mute_webhook_owner();
     cr_expect_not(email_arrives(5 * MINUTE));
     expect_status("bot_suspended", true);
     must("bob#", "hist", "'c':'$C','from':1");
     cr_expect_eq(occurrences("is suspended"), 0);
     relaunch(2, "");
     expect_email("`Alerts ` is suspended");
+}
+
+Test(outage, an_outgoing_webhook_waits_for_its_server_however_long_that_takes)
+{
+    static const char UNAVAILABLE[] =
+        "HTTP/1.1 503 Unavailable\r\nRetry-After: 600\r\nContent-Length: 0\r\n\r\n";
+    struct receiver server = {0};
+    set_up(1, 1);
+    relaunch(1, RECEIVER_REACH);
+    cluster_advance(5 * SECOND);
+    receiver_open(&server);
+    must("ann#", "chat.get", "'c':'$C'");
+    MUST("webhook add Archive --chat %s --to http://127.0.0.1:%u/", said(&response, "c"),
+         server.port);
+    must("ann#", "send", "'c':'$C','key':'1','k':'msg','b':{'text':'Friday'}");
+    receiver_take(&server);
+    receiver_write(&server, UNAVAILABLE);
+    expect_email("because its server returns HTTP 503");
+    expect_status("webhook_failing", true);
+
+    scene_move_clock(26 * 60 * MINUTE);
+    must("ann#", "send", "'c':'$C','key':'2','k':'msg','b':{'text':'Sunday'}");
+    receiver_take(&server);
+    receiver_write(&server, UNAVAILABLE);
+    cluster_advance(10 * MINUTE - 5 * SECOND);
+    MUST("bot list");
+    cr_expect_not_null(strstr(output, "(failing since "), "%s", output);
+    static const char *const WAITING[] = {"Friday", "Sunday"};
+    for (size_t i = 0; i < ARRAY_COUNT(WAITING); i++) {
+        receiver_take(&server);
+        cr_expect_not_null(strstr(server.body, WAITING[i]), "%s", server.body);
+        receiver_answer(&server, 204, "");
+    }
+    cluster_advance(2 * MINUTE);
+    expect_status("webhook_failing", false);
+    receiver_close(&server);
 }
 
 /* Any worker may handle the upload, and the user does not try again. */
@@ -483,7 +518,7 @@ Test(outage, alerts_count_as_tested_once_one_was_delivered)
     set_up(1, 1);
     MUST("status");
     cr_expect_not_null(strstr(output, "alerts untested"), "%s", output);
-    deactivate_webhook_owner();
+    mute_webhook_owner();
     expect_email("is suspended");
     cluster_advance(2 * MINUTE);
     MUST("status");

@@ -76,8 +76,10 @@ export const PATHS = {
         return () => worksSomewhere((front) => clients[front - 1].status('me.get'));
     },
 
-    async webhook({ company, chat }, { browser, name }) {
-        const { path } = await browser.ask('hook.new', { c: chat, name });
+    // An incoming webhook is no such path: it cannot read, and outlasts its owner.
+    async command({ company, chat }, { browser, name }) {
+        const fields = { c: chat, name, url: company.cluster.origin() };
+        const { path } = await browser.ask('command.add', fields);
         const post = (j) => company.visitors[j - 1].exchange('POST', path, '{"text":"Hi"}');
         return () => worksSomewhere(async (j) => (await post(j)).status);
     },

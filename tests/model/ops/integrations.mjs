@@ -27,8 +27,7 @@ const hasRoom = (t, kind) =>
 const commandsOf = (t, chat) => hooks(t).filter((hook) => hook.command && hook.chat === chat);
 
 const isSuspended = ({ maker, chat }) =>
-    Boolean(maker) &&
-    !(maker.active && chat.holds(maker, 'admin') && !maker.silenced && maker.rank !== 'guest');
+    Boolean(maker) && (maker.silenced || chat.banned.has(maker));
 
 async function install(t, chat, id, fields) {
     const hook = Object.assign(
@@ -156,10 +155,9 @@ export default {
             if (!bot) return;
             const { chat } = bot;
             user ??= chat ? t.choose.actorIn(chat, 'admin') : t.choose.orgAdmin();
-            const working = refuse(403, !suspended(bot), 'not suspended');
             const rules = chat
-                ? [...mayMakeHook(chat, user), working]
-                : needsOrgAdmin(user, working);
+                ? [...mayMakeHook(chat, user), refuse(403, bot.command, "an operator's command")]
+                : needsOrgAdmin(user, refuse(403, !suspended(bot), 'not suspended'));
             rules.push(refuse(423, user.silenced, 'silenced'));
             const ok = await t.request(user, 'bot.adopt', { user: bot.id, c: chat?.id }, rules, {
                 once: true,
@@ -206,7 +204,7 @@ export default {
             const rules = [
                 refuse(404, !isInstalled(hook) || path !== hook.path, 'the webhook has ended'),
                 refuse(403, !chat.holds(hook, chat.writerRole), 'it may not write'),
-                refuse(403, isSuspended(hook), 'its maker has lost their rights'),
+                refuse(403, isSuspended(hook), 'its maker is muted or banned'),
             ];
             const fields = { hook: hook.id, maker: hook.maker?.id, c: chat.id, ...message.b };
             if (
