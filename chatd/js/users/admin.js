@@ -26,6 +26,9 @@ const EMPTY_PAGES_MAX = 100; // The server examines 1,000 users for each.
  * @property {string} [owner] - missing if an operator owns it
  * @property {number} since
  * @property {boolean} suspended
+ * @property {boolean} [adoptable] - the caller may take it over
+ * @property {'markdown' | 'github'} [format] - of an incoming webhook, unless it is Slack's
+ * @property {number} [failing] - since when the deliveries of an outgoing webhook have failed
  * @property {'post'} [scope] - its token is limited to posting
  * @property {number} [until] - when its token expires
  * @property {string} [c]
@@ -121,7 +124,7 @@ export class Admin {
     }
 
     /**
-     * @param {Search & {kind: 'bot' | 'incoming' | 'outgoing' | 'command'}} search
+     * @param {Search & {kind: 'bot' | 'incoming' | 'outgoing' | 'command', owners?: string[]}} search
      * @returns {Promise<{integrations: Integration[], next?: string}>}
      */
     integrations(search) {

@@ -33,7 +33,8 @@ const PAGES_MAX = 5; // Of one search: where people see few others, pages may be
  * @property {string} zone - a time zone, or ''
  * @property {number} quiet - do not disturb until then; 0: it was never said
  * @property {number} ver - its version; 0: nothing was ever told
- * @property {boolean} [suspended] - a bot or webhook whose creator has lost access
+ * @property {boolean} [suspended] - a bot whose owner has lost access
+ * @property {boolean} [webhook] - the bot of an incoming webhook
  * @property {{by: string, ts: number}} [reset] - one's own latest password reset; by is '' for an operator
  * @property {{by: string, ts: number}} [login_changed] - the same for a change of one's login
  * @property {number} at - when it was asked for; 0: never
@@ -349,6 +350,7 @@ function profileOf(user, fields, at) {
         quiet: Number(dnd) || 0,
         ver: Number(ver) || 0,
         ...(suspended ? { suspended } : {}),
+        ...(fields.webhook ? { webhook: true } : {}),
         ...(deactivated ? { deactivated } : {}),
         ...(fields.guest ? { guest: true } : {}),
         ...(reset ? { reset: { by: oneLine(reset.by), ts: Number(reset.ts) || 0 } } : {}),

@@ -1,9 +1,9 @@
-/* console_deactivate.js -- deactivates a user, after a warning about the links that would let them back in. */
+/* console_deactivate.js -- deactivates a user, after a warning about what they own, and the links that would let them back in. */
 
 import { html, nothing, showDialog, t, tn } from './console_kit.js';
-import { ownerWarning } from './console_owned.js';
+import { ownedIntegrations, ownerWarning } from './console_owned.js';
 
-/** @param {string} who @param {number} links @param {unknown} owned @returns {Promise<{revoke: boolean} | null>} null if canceled */
+/** @param {string} who @param {number} links @param {(draw: () => void) => unknown} owned @returns {Promise<{revoke: boolean} | null>} null if canceled */
 function confirmation(who, links, owned) {
     /** @type {{revoke: boolean} | null} */
     let answer = null;
@@ -17,7 +17,7 @@ function confirmation(who, links, owned) {
             <input type="checkbox" /><span>${t('Also revoke all invitation links')}</span>
         </label>`;
     /** @param {import('../ui/kit.js').Dialog} dialog */
-    const body = ({ element, close }) => {
+    const body = ({ element, close, draw }) => {
         const accept = () => {
             answer = { revoke: element.querySelector(':checked') !== null };
             close();
@@ -25,7 +25,7 @@ function confirmation(who, links, owned) {
         return html`<p>
                 ${t('Deactivate {who}? They will be logged out everywhere. Their messages are kept.', { who })}
             </p>
-            ${owned} ${links > 0 ? warning : nothing}
+            ${owned(draw)} ${links > 0 ? warning : nothing}
             <div class="buttons">
                 <button type="button" @click=${close}>${t('Cancel')}</button>
                 <button type="button" class="final" @click=${accept}>${t('Deactivate')}</button>
@@ -44,7 +44,14 @@ export async function confirmDeactivation(client, users, who, work) {
     const { session } = client;
     /** @type {{invites: import('../auth/invite.js').Invite[]}} */
     const { invites } = await session.request('invites', {});
-    const answer = await confirmation(who, invites.length, await ownerWarning(client, users));
+    const [channels, integrations] = await Promise.all([
+        ownerWarning(client, users),
+        ownedIntegrations(client, users),
+    ]);
+    const answer = await confirmation(who, invites.length, (draw) => [
+        channels,
+        integrations(draw),
+    ]);
     if (!answer) return;
     await work();
     for (const { id } of answer.revoke ? invites : []) await session.request('invite.end', { id });

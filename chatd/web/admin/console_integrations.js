@@ -1,7 +1,16 @@
 /* console_integrations.js -- bots, webhooks and slash commands: listing, creating and removing. */
 
-import { adoptBot, confirmDialog, dateAndTime, emptyState, glyph, html, t } from './console_kit.js';
-import { hint, labeled, labeledName, nothing, ownChannels, tabs } from './console_kit.js';
+import { adoptIntegration, adoptLabel, formatFields, formatNames } from './console_kit.js';
+import {
+    confirmDialog,
+    dateAndTime,
+    emptyState,
+    glyph,
+    html,
+    showDialog,
+    t,
+} from './console_kit.js';
+import { hint, labeled, labeledName, nothing, ownChannels, tabs, working } from './console_kit.js';
 import { attempt, entry, formDialog, List, named, placeName } from './console_parts.js';
 import { retentionText, rowMenu, select } from './console_parts.js';
 
@@ -50,6 +59,7 @@ const kinds = () => ({
 });
 /** @typedef {keyof ReturnType<typeof kinds>} Kind */
 
+const ROLES_AT_ONCE = 20;
 const TOKEN_DAYS = [0, 7, 30, 90, 365];
 
 function tokenFields() {
@@ -73,9 +83,26 @@ function tokenFields() {
     ];
 }
 
-/** @param {Client} client @param {Kind} kind */
-function fieldsOf(client, kind) {
-    const channels = ownChannels(client);
+/** The channels that the user may add integrations to. The chat list does not have the roles.
+ * @param {Client} client */
+async function managedChannels(client) {
+    const [all, managed] = [ownChannels(client), /** @type {[string, string][]} */ ([])];
+    /** @param {[string, string]} channel */
+    const manages = ([c]) =>
+        client.session.request('chat.get', { c }).then(
+            ({ role }) => role === 'owner' || role === 'admin',
+            (refusal) => (refusal.t === 'NOCHAT' ? false : Promise.reject(refusal)),
+        );
+    while (all.length > 0) {
+        const batch = all.splice(0, ROLES_AT_ONCE);
+        const allowed = await Promise.all(batch.map(manages));
+        managed.push(...batch.filter((_, i) => allowed[i]));
+    }
+    return managed;
+}
+
+/** @param {Kind} kind @param {[string, string][]} channels */
+function fieldsOf(kind, channels) {
     let channel = channels[0]?.[0] ?? '';
     const calls = kind === 'outgoing' || kind === 'command';
     const pattern = kind === 'command' ? '[a-z][a-z0-9_\\-]{0,31}' : nothing;
@@ -109,19 +136,31 @@ function fieldsOf(client, kind) {
 }
 
 /** @param {Client} client @param {Kind} kind @param {() => void} created */
-function createDialog(client, kind, created) {
+async function createDialog(client, kind, created) {
     const { title, op } = kinds()[kind];
-    formDialog(title, fieldsOf(client, kind), t('Create'), async (values) => {
-        const fields = kind === 'bot' ? { ...values, days: Number(values.days) } : values;
-        const { token, secret, path } = await client.session.request(op, fields);
+    const channels = kind === 'bot' ? [] : await managedChannels(client);
+    if (kind !== 'bot' && channels.length === 0) {
+        showDialog(title, () => hint(t('You must be the owner or an admin of the channel.')));
+        return;
+    }
+    const [common, format] = [
+        fieldsOf(kind, channels),
+        kind === 'incoming' ? formatFields() : null,
+    ];
+    /** @param {() => void} draw */
+    const render = (draw) => [common(), format?.render(draw)];
+    formDialog(title, render, t('Create'), async (values) => {
+        const more = kind === 'bot' ? { days: Number(values.days) } : format?.values();
+        const { token, secret, path } = await client.session.request(op, { ...values, ...more });
         created();
         const url = path && `${location.origin}${path}`;
+        const testable = format?.values().format === 'github' ? '' : url;
         /** @type {[string, string][]} */
         const secrets = [
             [t('Token'), token],
             [t('Signing secret'), secret],
             [t('Webhook URL'), url],
-            [t('Command to send a test message'), url && `curl ${url} -d '{"text":"Hello"}'`],
+            [t('Command to send a test message'), testable && `curl ${url} -d '{"text":"Hello"}'`],
         ];
         return secrets.filter(([, value]) => value);
     });
@@ -138,7 +177,8 @@ export function integrationsScreen(app) {
     });
     const reload = () => list.pager.reload();
     /** @param {Integration} integration */
-    const actions = ({ u, name, c, host, suspended }) => {
+    const actions = (integration) => {
+        const { u, name, suspended, adoptable } = integration;
         const remove = async () => {
             const question = t('Remove {name}? It will stop working in all channels.', { name });
             if (!(await confirmDialog(question, t('Remove')))) return;
@@ -146,29 +186,36 @@ export function integrationsScreen(app) {
             list.pager.items = list.pager.items.filter((other) => other.u !== u);
         };
         return [
-            // One that calls a server would go on calling its former owner's.
-            suspended &&
-                !host && {
-                    label: t('Take ownership'),
-                    act: () =>
-                        client.people
-                            .load([u])
-                            .then(() => adoptBot(client, u, c))
-                            .then(reload),
-                },
+            Boolean(adoptable) && {
+                label: adoptLabel(kind === 'incoming', suspended),
+                act: attempt(app, () =>
+                    adoptIntegration(client, { ...integration, kind }).then(reload),
+                ),
+            },
             { label: t('Remove'), act: attempt(app, remove), danger: true },
         ];
     };
     /** @param {Integration} integration */
     const row = (integration) => {
         const { name, owner, c, title, host, help, suspended, scope, until } = integration;
+        const { format, failing } = integration;
         return entry(
             glyph(kind === 'command' ? 'codeblock' : 'link'),
-            named(kind === 'command' ? `/${name}` : name, suspended && t('Suspended')),
+            named(
+                kind === 'command' ? `/${name}` : name,
+                suspended && t('Suspended'),
+                Boolean(failing) && t('Failing'),
+            ),
             [
                 c && placeName(client, c, title),
                 host,
                 help,
+                format && formatNames()[format],
+                failing
+                    ? t('Deliveries have failed since {time}. They are retried every 10 minutes.', {
+                          time: dateAndTime(failing),
+                      })
+                    : '',
                 scope && t('Post only'),
                 until ? t('Token valid until {time}', { time: dateAndTime(until) }) : '',
                 owner
@@ -200,7 +247,7 @@ export function integrationsScreen(app) {
                 <button
                     type="button"
                     class="secondary"
-                    @click=${() => createDialog(client, kind, reload)}
+                    @click=${working(() => createDialog(client, kind, reload))}
                 >
                     ${glyph('plus')} ${all[kind].title}
                 </button>

@@ -13,7 +13,16 @@ export { t, tn } from '../i18n/i18n.js';
 export { textOf } from '../messages/rows.js';
 export { busy, chooseDialog, confirmDialog, toast } from '../ui/dialogs.js';
 export { whyNot } from '../ui/errors.js';
-export { copyField, form, hint, labeled, offerCopy } from '../ui/forms.js';
+export {
+    copyField,
+    form,
+    hint,
+    labeled,
+    linkAction,
+    memberRow,
+    offerCopy,
+    working,
+} from '../ui/forms.js';
 export { emptyState, glyph, iconAction, portrait, searchBox, showDialog, tabs } from '../ui/kit.js';
 export { checkBytes, NAME_BYTES_MAX } from '../ui/length_limit.js';
 export { showMenu } from '../ui/menu.js';
@@ -23,5 +32,6 @@ export { chatLabel, ownChannels } from '../users/chat_label.js';
 export { distinctName, labeledName } from '../users/names.js';
 export { NamesField } from '../users/user_picker.js';
 export { photoPicker } from '../users/photo_picker.js';
-export { adoptBot } from './bots.js';
+export { adoptIntegration, adoptLabel, findIntegrations } from './bots.js';
 export { silenceMenu } from './mute_user.js';
+export { formatFields, formatNames } from './webhook_format.js';

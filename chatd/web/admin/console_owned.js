@@ -1,6 +1,10 @@
-/* console_owned.js -- warns that deactivating users leaves their channels without an owner. */
+/* console_owned.js -- what users own, for the dialog that deactivates them: channels and integrations. */
 
-import { html, t } from './console_kit.js';
+import { adoptIntegration, adoptLabel, findIntegrations, glyph, html } from './console_kit.js';
+import { linkAction, memberRow, nothing, t } from './console_kit.js';
+import { placeName } from './console_parts.js';
+
+const OWNERS_MAX = 100; // In one request.
 
 /**
  * Resolves to the paragraphs of the warning, if any.
@@ -34,4 +38,50 @@ export async function ownerWarning({ session }, users) {
             ),
     ];
     return texts.filter(Boolean).map((text) => html`<p>${text}</p>`);
+}
+
+/**
+ * Resolves to a template that lists the users' integrations, and offers to take each one over.
+ * @param {import('../../js/client.js').Client} client
+ * @param {string[]} users
+ * @returns {Promise<(draw: () => void) => unknown>}
+ */
+export async function ownedIntegrations(client, users) {
+    /** @type {Awaited<ReturnType<typeof findIntegrations>>} */
+    let owned = [];
+    for (let i = 0; i < users.length; i += OWNERS_MAX) {
+        const owners = users.slice(i, i + OWNERS_MAX);
+        owned.push(
+            ...(await findIntegrations(client, ['incoming', 'command', 'outgoing', 'bot'], {
+                owners,
+            })),
+        );
+    }
+    /** @param {(typeof owned)[0]} integration @param {() => void} draw */
+    const row = (integration, draw) => {
+        const { name, kind, c, title, suspended, adoptable } = integration;
+        const adopt = async () => {
+            if (!(await adoptIntegration(client, integration))) return;
+            owned = owned.filter((other) => other !== integration);
+            draw();
+        };
+        const label = adoptLabel(kind === 'incoming', suspended);
+        const outcome =
+            kind === 'incoming' && !suspended
+                ? t('Keeps working. They may still know its URL.')
+                : t('Will not work until an administrator takes ownership.');
+        return memberRow(
+            glyph('link'),
+            kind === 'command' ? `/${name}` : name,
+            [c && placeName(client, c, title), outcome],
+            adoptable ? linkAction(label, adopt, `${label}: ${name}`) : nothing,
+        );
+    };
+    return (draw) =>
+        owned.length === 0
+            ? nothing
+            : html`<p>${t('They own these integrations:')}</p>
+                  <ul class="members">
+                      ${owned.map((integration) => row(integration, draw))}
+                  </ul>`;
 }

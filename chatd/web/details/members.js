@@ -4,7 +4,7 @@ import { html, nothing } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
 
 import { isBot } from '../../js/base/ids.js';
-import { adoptBot, mayAdoptBot } from '../admin/bots.js';
+import { adoptBot, adoptLabel, mayAdoptBot } from '../admin/bots.js';
 import { verifyUser } from '../encryption/keys.js';
 import { t } from '../i18n/i18n.js';
 import { attempt, confirmDialog, toast } from '../ui/dialogs.js';
@@ -126,7 +126,7 @@ function memberActions(client, one, { user, role }) {
     const orphaned =
         (mine === 'admin' || client.rank === 'admin') &&
         !one.info?.direct &&
-        (!ownerId || client.people.of(ownerId).deactivated);
+        (!ownerId || isBot(ownerId) || client.people.of(ownerId).deactivated);
     const who = labeledName(client, user, distinctName(client, user));
     /** @param {'admin' | 'member' | 'reader'} wanted */
     const setRole = (wanted) => async () => {
@@ -164,7 +164,7 @@ function memberActions(client, one, { user, role }) {
         },
         {
             label: t('Make owner'),
-            may: (owner || orphaned) && role !== 'owner',
+            may: (owner || orphaned) && role !== 'owner' && !isBot(user),
             ask: owner
                 ? t('Transfer ownership of this channel to {who}? You will become an admin.', {
                       who,
@@ -175,14 +175,16 @@ function memberActions(client, one, { user, role }) {
         {
             label: t('Become owner'),
             may: (mine === 'admin' || orphaned) && role === 'owner',
-            ask: t(
-                'Become the owner of this channel? This is only possible if {who} has been deactivated.',
-                { who },
-            ),
+            ask: isBot(user)
+                ? t('Become the owner of this channel?')
+                : t(
+                      'Become the owner of this channel? This is only possible if {who} has been deactivated.',
+                      { who },
+                  ),
             act: () => groups.handOver(one.c, client.me),
         },
         {
-            label: t('Take ownership'),
+            label: adoptLabel(client.people.of(user).webhook, client.people.of(user).suspended),
             may: mayAdoptBot(client, user, one),
             act: () => adoptBot(client, user, one.c),
         },

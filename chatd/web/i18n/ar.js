@@ -116,6 +116,8 @@ export default {
         'سيتمكن أي شخص في المؤسسة من الانضمام وقراءة الرسائل الجديدة.',
     'Anyone in the organization will be able to read all messages, including earlier ones.':
         'سيتمكن أي شخص في المؤسسة من قراءة كل الرسائل، بما فيها السابقة.',
+    'Anyone who has this link can post here. To revoke it, remove its bot from the channel.':
+        'يمكن لأي شخص لديه هذا الرابط النشر هنا. لإبطاله، أزل البوت الخاص به من القناة.',
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'يمكن لأي شخص يفتح هذا الرابط تسجيل الدخول باسم {who}. لا تشاركه مع أي شخص آخر.',
     'Appearance': 'المظهر',
@@ -135,6 +137,7 @@ export default {
     'Ask your administrator to upgrade it to Parley 0.5 or later.':
         'اطلب من المسؤول ترقيته إلى Parley 0.5 أو أحدث.',
     'Balanced the partitions': 'وازن الأقسام',
+    'Become the owner of this channel?': 'هل تريد أن تصبح مالك هذه القناة؟',
     'Blockquote': 'كتلة اقتباس',
     'Browse': 'تصفّح',
     'Canceled the rebuild of the search index': 'ألغى إعادة بناء فهرس البحث',
@@ -153,6 +156,8 @@ export default {
     'Delete this scheduled message?': 'هل تريد حذف هذه الرسالة المجدولة؟',
     'Deleted user': 'مستخدم محذوف',
     'Deleted': 'تم الحذف',
+    'Deliveries have failed since {time}. They are retried every 10 minutes.':
+        'يفشل التسليم منذ {time}. تُعاد المحاولة كل 10 دقائق.',
     'DMs': 'المباشرة',
     'Deleted unused objects from the bucket': 'حذف الكائنات غير المستخدمة من الحاوية',
     'Deleting…': 'جارٍ الحذف…',
@@ -165,7 +170,9 @@ export default {
     'Email me a link instead': 'إرسال رابط بالبريد الإلكتروني بدلًا من ذلك',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'صدّر مساحة عملك، وانسخ الأرشيف إلى الخادم، ثم شغّل هذا الأمر هناك. أضف --dry-run لترى أولًا ما سيُستورد.',
+    'Failing': 'متعثر',
     'First steps': 'الخطوات الأولى',
+    'Format': 'التنسيق',
     'From {bot}, only visible to you': 'من {bot}، ظاهر لك فقط',
     'from the command line': 'من سطر الأوامر',
     Hidden: 'مخفية',
@@ -174,10 +181,14 @@ export default {
     'In 1 hour': 'بعد ساعة',
     'In 30 minutes': 'بعد 30 دقيقة',
     'In 4 hours': 'بعد 4 ساعات',
+    'In the settings of your GitHub repository, add a webhook with this URL and secret.':
+        'في إعدادات مستودعك على GitHub، أضف Webhook بعنوان URL هذا وبهذا السر.',
     'Issued a new token for {on}': 'أصدر رمزًا جديدًا لـ {on}',
     'Check that your other device shows this number, and approve the login there.':
         'تأكد من أن جهازك الآخر يعرض هذا الرقم، ووافق على تسجيل الدخول هناك.',
     'Checked and repaired the derived data': 'فحص البيانات المشتقة وأصلحها',
+    'Keeps working. They may still know its URL.':
+        'سيواصل العمل. قد يظل المستخدم يعرف عنوان URL الخاص به.',
     'Last day of access (optional)': 'آخر يوم للوصول (اختياري)',
     'Later': 'لاحقًا',
     'Leave unencrypted': 'ترك دون تشفير',
@@ -188,6 +199,7 @@ export default {
         'سجّل الدخول بحساب الشركة لربطه بحسابك.',
     'Log in with your company username and password.':
         'سجّل الدخول باسم المستخدم وكلمة المرور الخاصين بالشركة.',
+    'Markdown (tools for Mattermost)': 'Markdown (أدوات Mattermost)',
     'Message to {chat}': 'رسالة إلى {chat}',
     'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.':
         'لا يمكن جدولة الرسائل في محادثة مشفّرة، لأن أجهزتك وحدها تستطيع تشفيرها.',
@@ -221,6 +233,9 @@ export default {
     'Reminder: {chat}': 'تذكير: {chat}',
     'Reminder': 'تذكير',
     'Reminders': 'التذكيرات',
+    'Replace the URL of {who}? The old one will stop working at once.':
+        'هل تريد استبدال عنوان URL الخاص بـ {who}؟ سيتوقف العنوان القديم عن العمل فورًا.',
+    'Replace URL': 'استبدال عنوان URL',
     'Restored lost objects from a backup': 'استعاد الكائنات المفقودة من نسخة احتياطية',
     'Revoke this invitation? Its link will stop working.':
         'هل تريد إلغاء هذه الدعوة؟ سيتوقف رابطها عن العمل.',
@@ -249,10 +264,13 @@ export default {
     'Set the number of replicas: {on}': 'عيّن عدد النسخ المتماثلة: {on}',
     'Set the preferred zones': 'عيّن المناطق المفضلة',
     'Set the rule for cold history: {how}': 'عيّن قاعدة السجل البارد: {how}',
+    'Slack (most tools)': 'Slack (معظم الأدوات)',
     'Slash commands cannot be scheduled.': 'لا يمكن جدولة الأوامر.',
     'Snooze': 'تأجيل',
     'Started rebuilding the search index': 'بدأ إعادة بناء فهرس البحث',
     'Status ends': 'انتهاء الحالة',
+    'Take ownership of {who}? It will keep sending to {host}, so make sure that you trust that server.':
+        'هل تريد تولّي ملكية {who}؟ سيواصل الإرسال إلى {host}، فتأكد من أنك تثق بهذا الخادم.',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'أصبحت المحادثة مشفّرة. انسخ النص وأرسله بنفسك.',
     'The invitation link that they joined with and any links that they created will be revoked.':
@@ -260,6 +278,7 @@ export default {
     'The QR code has expired.': 'انتهت صلاحية رمز QR.',
     'The recovery key that was shown will not work until you confirm it.':
         'لن يعمل مفتاح الاسترداد المعروض حتى تؤكده.',
+    'They own these integrations:': 'يملك عمليات التكامل التالية:',
     'This account is linked to another company login. Contact your administrator.':
         'هذا الحساب مرتبط بحساب شركة آخر. تواصل مع المسؤول.',
     'This cannot be undone.': 'لا يمكن التراجع عن هذا.',
@@ -272,6 +291,7 @@ export default {
     'Visible to members': 'ظاهرة للأعضاء',
     'Whether members and bots can see and look up addresses. Guests never can.':
         'هل يمكن للأعضاء والبوتات رؤية العناوين والبحث بها. لا يمكن للضيوف ذلك أبدًا.',
+    'Will not work until an administrator takes ownership.': 'لن يعمل حتى يتولى مسؤول ملكيته.',
     'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
         'لديك حساب هنا بالفعل. أدخل كلمة مروره لربطه بحساب الشركة. إن لم يكن حسابك، فتواصل مع المسؤول.',
     'You are not connected. Only your drafts are up to date.': 'أنت غير متصل. مسوداتك فقط محدّثة.',
@@ -1915,8 +1935,6 @@ export default {
     'Use single sign-on': 'استخدام تسجيل الدخول الموحّد',
     'Use these to log in on another phone or computer.':
         'استخدم هذه البيانات لتسجيل الدخول على هاتف أو حاسوب آخر.',
-    'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the channel.':
-        'استخدم هذا الرابط في أي أداة تدعم خطافات الويب في Slack. يمكن لأي شخص يملكه النشر هنا. لإلغائه، أزل البوت الخاص به من القناة.',
     'Use your authenticator app': 'استخدام تطبيق المصادقة',
     'Use your recovery key': 'استخدام مفتاح الاسترداد',
     'used in the last 24 hours': 'استُخدم خلال آخر 24 ساعة',

@@ -121,6 +121,8 @@ export default {
         'Alle in der Organisation können künftig beitreten und neue Nachrichten lesen.',
     'Anyone in the organization will be able to read all messages, including earlier ones.':
         'Alle in der Organisation können künftig alle Nachrichten lesen, auch frühere.',
+    'Anyone who has this link can post here. To revoke it, remove its bot from the channel.':
+        'Alle, die diesen Link haben, können hier posten. Um ihn zu widerrufen, entferne den zugehörigen Bot aus dem Channel.',
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Alle, die diesen Link öffnen, können sich als {who} anmelden. Gib ihn an niemand anderen weiter.',
     'Appearance': 'Darstellung',
@@ -140,6 +142,7 @@ export default {
     'Ask your administrator to upgrade it to Parley 0.5 or later.':
         'Bitte deinen Administrator, ihn auf Parley 0.5 oder neuer zu aktualisieren.',
     'Balanced the partitions': 'Hat die Partitionen neu verteilt',
+    'Become the owner of this channel?': 'Inhaber dieses Channels werden?',
     'Blockquote': 'Blockzitat',
     'Browse': 'Entdecken',
     'Canceled the rebuild of the search index': 'Hat den Neuaufbau des Suchindex abgebrochen',
@@ -159,6 +162,8 @@ export default {
     'Delete this scheduled message?': 'Diese geplante Nachricht löschen?',
     'Deleted user': 'Gelöschter Benutzer',
     'Deleted': 'Gelöscht',
+    'Deliveries have failed since {time}. They are retried every 10 minutes.':
+        'Die Zustellung schlägt seit {time} fehl. Sie wird alle 10 Minuten wiederholt.',
     'DMs': 'Direkt',
     'Deleted unused objects from the bucket': 'Hat ungenutzte Objekte aus dem Bucket gelöscht',
     'Deleting…': 'Wird gelöscht …',
@@ -171,7 +176,9 @@ export default {
     'Email me a link instead': 'Stattdessen Link per E-Mail senden',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exportiere deinen Workspace, kopiere das Archiv auf den Server und führe dort diesen Befehl aus. Mit --dry-run siehst du vorab, was importiert würde.',
+    'Failing': 'Fehlerhaft',
     'First steps': 'Erste Schritte',
+    'Format': 'Format',
     'From {bot}, only visible to you': 'Von {bot}, nur für dich sichtbar',
     'from the command line': 'über die Kommandozeile',
     Hidden: 'Verborgen',
@@ -180,10 +187,14 @@ export default {
     'In 1 hour': 'In 1 Stunde',
     'In 30 minutes': 'In 30 Minuten',
     'In 4 hours': 'In 4 Stunden',
+    'In the settings of your GitHub repository, add a webhook with this URL and secret.':
+        'Füge in den Einstellungen deines GitHub-Repositorys einen Webhook mit dieser URL und diesem Geheimnis hinzu.',
     'Issued a new token for {on}': 'Hat ein neues Token für {on} ausgestellt',
     'Check that your other device shows this number, and approve the login there.':
         'Prüfe, ob dein anderes Gerät diese Zahl zeigt, und bestätige die Anmeldung dort.',
     'Checked and repaired the derived data': 'Hat die abgeleiteten Daten geprüft und repariert',
+    'Keeps working. They may still know its URL.':
+        'Funktioniert weiter. Die Person kennt die URL möglicherweise noch.',
     'Last day of access (optional)': 'Letzter Tag mit Zugriff (optional)',
     'Later': 'Später',
     'Leave unencrypted': 'Unverschlüsselt lassen',
@@ -194,6 +205,7 @@ export default {
         'Melde dich mit deiner Firmenanmeldung an, um sie mit deinem Konto zu verknüpfen.',
     'Log in with your company username and password.':
         'Melde dich mit deinem Firmen-Benutzernamen und -Passwort an.',
+    'Markdown (tools for Mattermost)': 'Markdown (Tools für Mattermost)',
     'Message to {chat}': 'Nachricht an {chat}',
     'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.':
         'Nachrichten in einem verschlüsselten Chat lassen sich nicht planen, weil nur deine Geräte sie verschlüsseln können.',
@@ -228,6 +240,9 @@ export default {
     'Reminder: {chat}': 'Erinnerung: {chat}',
     'Reminder': 'Erinnerung',
     'Reminders': 'Erinnerungen',
+    'Replace the URL of {who}? The old one will stop working at once.':
+        'Die URL von {who} ersetzen? Die alte funktioniert dann sofort nicht mehr.',
+    'Replace URL': 'URL ersetzen',
     'Restored lost objects from a backup':
         'Hat verlorene Objekte aus einem Backup wiederhergestellt',
     'Revoke this invitation? Its link will stop working.':
@@ -259,10 +274,13 @@ export default {
     'Set the preferred zones': 'Hat die bevorzugten Zonen festgelegt',
     'Set the rule for cold history: {how}':
         'Hat die Regel für ausgelagerten Verlauf festgelegt: {how}',
+    'Slack (most tools)': 'Slack (die meisten Tools)',
     'Slash commands cannot be scheduled.': 'Slash-Befehle lassen sich nicht planen.',
     'Snooze': 'Später erinnern',
     'Started rebuilding the search index': 'Hat den Neuaufbau des Suchindex gestartet',
     'Status ends': 'Status endet',
+    'Take ownership of {who}? It will keep sending to {host}, so make sure that you trust that server.':
+        '{who} übernehmen? Die Daten gehen weiterhin an {host}. Stelle sicher, dass du diesem Server vertraust.',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'Der Chat ist jetzt verschlüsselt. Kopiere den Text und sende ihn selbst.',
     'The invitation link that they joined with and any links that they created will be revoked.':
@@ -271,6 +289,7 @@ export default {
     'The recovery key that was shown will not work until you confirm it.':
         'Der angezeigte Wiederherstellungsschlüssel funktioniert erst, wenn du ihn bestätigt hast.',
     'The server is out of date': 'Der Server ist veraltet',
+    'They own these integrations:': 'Diese Integrationen sind betroffen:',
     'This account is linked to another company login. Contact your administrator.':
         'Dieses Konto ist mit einer anderen Firmenanmeldung verknüpft. Wende dich an deinen Administrator.',
     'This cannot be undone.': 'Das lässt sich nicht rückgängig machen.',
@@ -284,6 +303,8 @@ export default {
     'Visible to members': 'Für Mitglieder sichtbar',
     'Whether members and bots can see and look up addresses. Guests never can.':
         'Ob Mitglieder und Bots Adressen sehen und nachschlagen können. Gäste können das nie.',
+    'Will not work until an administrator takes ownership.':
+        'Funktioniert erst wieder nach der Übernahme durch einen Administrator.',
     'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
         'Du hast hier schon ein Konto. Gib sein Passwort ein, um es mit deiner Firmenanmeldung zu verknüpfen. Wenn es nicht deins ist, wende dich an deinen Administrator.',
     'You are not connected. Only your drafts are up to date.':
@@ -1845,8 +1866,6 @@ export default {
     'Use single sign-on': 'Mit SSO anmelden',
     'Use these to log in on another phone or computer.':
         'Damit meldest du dich auf einem anderen Smartphone oder Computer an.',
-    'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the channel.':
-        'Verwende diesen Link in jedem Tool, das Slack-Webhooks unterstützt. Alle, die ihn haben, können hier posten. Um ihn zu widerrufen, entferne den zugehörigen Bot aus dem Channel.',
     'Use your authenticator app': 'Authentifizierungs-App verwenden',
     'Use your recovery key': 'Wiederherstellungsschlüssel verwenden',
     'used in the last 24 hours': 'in den letzten 24 Stunden verwendet',

@@ -119,6 +119,8 @@ export default {
         'Cualquier persona de la organización podrá unirse y leer los mensajes nuevos.',
     'Anyone in the organization will be able to read all messages, including earlier ones.':
         'Cualquier persona de la organización podrá leer todos los mensajes, incluidos los anteriores.',
+    'Anyone who has this link can post here. To revoke it, remove its bot from the channel.':
+        'Cualquiera que tenga este enlace puede publicar aquí. Para revocarlo, quita su bot del canal.',
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Cualquiera que abra este enlace puede iniciar sesión como {who}. No lo compartas con nadie más.',
     'Appearance': 'Apariencia',
@@ -138,6 +140,7 @@ export default {
     'Ask your administrator to upgrade it to Parley 0.5 or later.':
         'Pide a tu administrador que lo actualice a Parley 0.5 o posterior.',
     'Balanced the partitions': 'Equilibró las particiones',
+    'Become the owner of this channel?': '¿Convertirte en propietario de este canal?',
     'Blockquote': 'Cita en bloque',
     'Browse': 'Explorar',
     'Canceled the rebuild of the search index': 'Canceló la reconstrucción del índice de búsqueda',
@@ -157,6 +160,8 @@ export default {
     'Delete this scheduled message?': '¿Eliminar este mensaje programado?',
     'Deleted user': 'Usuario eliminado',
     'Deleted': 'Eliminado',
+    'Deliveries have failed since {time}. They are retried every 10 minutes.':
+        'Las entregas fallan desde {time}. Se reintentan cada 10 minutos.',
     'DMs': 'Directos',
     'Deleted unused objects from the bucket': 'Eliminó del bucket los objetos sin usar',
     'Deleting…': 'Eliminando…',
@@ -169,7 +174,9 @@ export default {
     'Email me a link instead': 'Enviarme un enlace por correo',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exporta tu espacio de trabajo, copia el archivo al servidor y ejecuta allí este comando. Añade --dry-run para ver antes qué se importaría.',
+    'Failing': 'Con errores',
     'First steps': 'Primeros pasos',
+    'Format': 'Formato',
     'From {bot}, only visible to you': 'De {bot}, solo visible para ti',
     'from the command line': 'desde la línea de comandos',
     Hidden: 'Ocultas',
@@ -178,10 +185,14 @@ export default {
     'In 1 hour': 'En 1 hora',
     'In 30 minutes': 'En 30 minutos',
     'In 4 hours': 'En 4 horas',
+    'In the settings of your GitHub repository, add a webhook with this URL and secret.':
+        'En los ajustes de tu repositorio de GitHub, añade un webhook con esta URL y este secreto.',
     'Issued a new token for {on}': 'Emitió un nuevo token para {on}',
     'Check that your other device shows this number, and approve the login there.':
         'Comprueba que tu otro dispositivo muestra este número y aprueba allí el inicio de sesión.',
     'Checked and repaired the derived data': 'Comprobó y reparó los datos derivados',
+    'Keeps working. They may still know its URL.':
+        'Seguirá funcionando. Puede que esa persona aún conozca su URL.',
     'Last day of access (optional)': 'Último día de acceso (opcional)',
     'Later': 'Más tarde',
     'Leave unencrypted': 'Dejar sin cifrar',
@@ -192,6 +203,7 @@ export default {
         'Inicia sesión con tus datos de la empresa para vincularlos a tu cuenta.',
     'Log in with your company username and password.':
         'Inicia sesión con tu usuario y contraseña de la empresa.',
+    'Markdown (tools for Mattermost)': 'Markdown (herramientas para Mattermost)',
     'Message to {chat}': 'Mensaje para {chat}',
     'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.':
         'Los mensajes de un chat cifrado no se pueden programar, porque solo tus dispositivos pueden cifrarlos.',
@@ -225,6 +237,9 @@ export default {
     'Reminder: {chat}': 'Recordatorio: {chat}',
     'Reminder': 'Recordatorio',
     'Reminders': 'Recordatorios',
+    'Replace the URL of {who}? The old one will stop working at once.':
+        '¿Reemplazar la URL de {who}? La anterior dejará de funcionar de inmediato.',
+    'Replace URL': 'Reemplazar URL',
     'Restored lost objects from a backup': 'Restauró objetos perdidos desde una copia de seguridad',
     'Revoke this invitation? Its link will stop working.':
         '¿Revocar esta invitación? Su enlace dejará de funcionar.',
@@ -254,10 +269,13 @@ export default {
     'Set the number of replicas: {on}': 'Estableció el número de réplicas: {on}',
     'Set the preferred zones': 'Estableció las zonas preferidas',
     'Set the rule for cold history: {how}': 'Estableció la regla del historial en frío: {how}',
+    'Slack (most tools)': 'Slack (la mayoría de las herramientas)',
     'Slash commands cannot be scheduled.': 'No se pueden programar comandos de barra.',
     'Snooze': 'Posponer',
     'Started rebuilding the search index': 'Inició la reconstrucción del índice de búsqueda',
     'Status ends': 'Fin del estado',
+    'Take ownership of {who}? It will keep sending to {host}, so make sure that you trust that server.':
+        '¿Asumir la propiedad de {who}? Seguirá enviando datos a {host}, así que asegúrate de que confías en ese servidor.',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'El chat ahora está cifrado. Copia el texto y envíalo tú.',
     'The invitation link that they joined with and any links that they created will be revoked.':
@@ -266,6 +284,7 @@ export default {
     'The recovery key that was shown will not work until you confirm it.':
         'La clave de recuperación mostrada no funcionará hasta que la confirmes.',
     'The server is out of date': 'El servidor está desactualizado',
+    'They own these integrations:': 'Estas integraciones son de su propiedad:',
     'This account is linked to another company login. Contact your administrator.':
         'Esta cuenta está vinculada a otro inicio de sesión de la empresa. Contacta con tu administrador.',
     'This cannot be undone.': 'Esto no se puede deshacer.',
@@ -278,6 +297,8 @@ export default {
     'Visible to members': 'Visibles para los miembros',
     'Whether members and bots can see and look up addresses. Guests never can.':
         'Si los miembros y los bots pueden ver y buscar direcciones. Los invitados nunca pueden.',
+    'Will not work until an administrator takes ownership.':
+        'No funcionará hasta que un administrador asuma su propiedad.',
     'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
         'Ya tienes una cuenta aquí. Introduce su contraseña para vincularla a tu inicio de sesión de la empresa. Si no es tuya, contacta con tu administrador.',
     'You are not connected. Only your drafts are up to date.':
@@ -1820,8 +1841,6 @@ export default {
     'Use single sign-on': 'Usar inicio de sesión único',
     'Use these to log in on another phone or computer.':
         'Usa estos datos para iniciar sesión en otro teléfono o equipo.',
-    'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the channel.':
-        'Usa este enlace en cualquier herramienta compatible con los webhooks de Slack. Cualquiera que lo tenga puede publicar aquí. Para revocarlo, quita su bot del canal.',
     'Use your authenticator app': 'Usar la aplicación de autenticación',
     'Use your recovery key': 'Usar la clave de recuperación',
     'used in the last 24 hours': 'usado en las últimas 24 horas',

@@ -121,6 +121,8 @@ export default {
         'Toute personne de l’organisation pourra le rejoindre et lire les nouveaux messages.',
     'Anyone in the organization will be able to read all messages, including earlier ones.':
         'Toute personne de l’organisation pourra lire tous les messages, y compris les anciens.',
+    'Anyone who has this link can post here. To revoke it, remove its bot from the channel.':
+        'Toute personne qui a ce lien peut publier ici. Pour le révoquer, retirez son bot du canal.',
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'Toute personne qui ouvre ce lien peut se connecter en tant que {who}. Ne le communiquez à personne d’autre.',
     'Appearance': 'Apparence',
@@ -140,6 +142,7 @@ export default {
     'Ask your administrator to upgrade it to Parley 0.5 or later.':
         'Demandez à votre administrateur de le mettre à niveau vers Parley 0.5 ou une version ultérieure.',
     'Balanced the partitions': 'A équilibré les partitions',
+    'Become the owner of this channel?': 'Devenir propriétaire de ce canal\u00a0?',
     'Blockquote': 'Bloc de citation',
     'Browse': 'Parcourir',
     'Canceled the rebuild of the search index':
@@ -160,6 +163,8 @@ export default {
     'Delete this scheduled message?': 'Supprimer ce message programmé\u00a0?',
     'Deleted user': 'Utilisateur supprimé',
     'Deleted': 'Supprimé',
+    'Deliveries have failed since {time}. They are retried every 10 minutes.':
+        'Les envois échouent depuis {time}. Ils sont relancés toutes les 10 minutes.',
     'DMs': 'Directs',
     'Deleted unused objects from the bucket': 'A supprimé du bucket les objets inutilisés',
     'Deleting…': 'Suppression…',
@@ -172,7 +177,9 @@ export default {
     'Email me a link instead': 'Recevoir plutôt un lien par e-mail',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'Exportez votre espace de travail, copiez l’archive sur le serveur et exécutez-y cette commande. Ajoutez --dry-run pour voir d’abord ce qui serait importé.',
+    'Failing': 'En échec',
     'First steps': 'Premiers pas',
+    'Format': 'Format',
     'From {bot}, only visible to you': 'De {bot}, visible uniquement par vous',
     'from the command line': 'depuis la ligne de commande',
     Hidden: 'Masquées',
@@ -181,10 +188,14 @@ export default {
     'In 1 hour': 'Dans 1 heure',
     'In 30 minutes': 'Dans 30 minutes',
     'In 4 hours': 'Dans 4 heures',
+    'In the settings of your GitHub repository, add a webhook with this URL and secret.':
+        'Dans les paramètres de votre dépôt GitHub, ajoutez un webhook avec cette URL et ce secret.',
     'Issued a new token for {on}': 'A émis un nouveau jeton pour {on}',
     'Check that your other device shows this number, and approve the login there.':
         'Vérifiez que votre autre appareil affiche ce nombre, et approuvez-y la connexion.',
     'Checked and repaired the derived data': 'A vérifié et réparé les données dérivées',
+    'Keeps working. They may still know its URL.':
+        'Continue de fonctionner. Cette personne connaît peut-être encore son URL.',
     'Last day of access (optional)': 'Dernier jour d’accès (facultatif)',
     'Later': 'Plus tard',
     'Leave unencrypted': 'Laisser non chiffrée',
@@ -195,6 +206,7 @@ export default {
         'Connectez-vous avec votre identifiant d’entreprise pour l’associer à votre compte.',
     'Log in with your company username and password.':
         'Connectez-vous avec votre identifiant et votre mot de passe d’entreprise.',
+    'Markdown (tools for Mattermost)': 'Markdown (outils pour Mattermost)',
     'Message to {chat}': 'Message pour {chat}',
     'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.':
         'Les messages d’une conversation chiffrée ne peuvent pas être programmés, car seuls vos appareils peuvent les chiffrer.',
@@ -229,6 +241,9 @@ export default {
     'Reminder: {chat}': 'Rappel : {chat}',
     'Reminder': 'Rappel',
     'Reminders': 'Rappels',
+    'Replace the URL of {who}? The old one will stop working at once.':
+        'Remplacer l’URL de {who}\u00a0? L’ancienne cessera aussitôt de fonctionner.',
+    'Replace URL': 'Remplacer l’URL',
     'Restored lost objects from a backup': 'A restauré des objets perdus depuis une sauvegarde',
     'Revoke this invitation? Its link will stop working.':
         'Révoquer cette invitation ? Son lien ne fonctionnera plus.',
@@ -257,10 +272,13 @@ export default {
     'Set the number of replicas: {on}': 'A défini le nombre de réplicas\u00a0: {on}',
     'Set the preferred zones': 'A défini les zones préférées',
     'Set the rule for cold history: {how}': 'A défini la règle de l’historique froid\u00a0: {how}',
+    'Slack (most tools)': 'Slack (la plupart des outils)',
     'Slash commands cannot be scheduled.': 'Les commandes slash ne peuvent pas être programmées.',
     'Snooze': 'Reporter',
     'Started rebuilding the search index': 'A lancé la reconstruction de l’index de recherche',
     'Status ends': 'Fin du statut',
+    'Take ownership of {who}? It will keep sending to {host}, so make sure that you trust that server.':
+        'Devenir propriétaire de {who}\u00a0? Les données seront toujours envoyées à {host}. Assurez-vous que ce serveur est fiable.',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'La conversation est désormais chiffrée. Copiez le texte et envoyez-le vous-même.',
     'The invitation link that they joined with and any links that they created will be revoked.':
@@ -269,6 +287,7 @@ export default {
     'The recovery key that was shown will not work until you confirm it.':
         'La clé de récupération affichée ne fonctionnera pas tant que vous ne l’aurez pas confirmée.',
     'The server is out of date': 'Le serveur n’est pas à jour',
+    'They own these integrations:': 'Ces intégrations sont concernées\u00a0:',
     'This account is linked to another company login. Contact your administrator.':
         'Ce compte est associé à un autre identifiant d’entreprise. Contactez votre administrateur.',
     'This cannot be undone.': 'Cette action est irréversible.',
@@ -282,6 +301,8 @@ export default {
     'Visible to members': 'Visibles par les membres',
     'Whether members and bots can see and look up addresses. Guests never can.':
         'Indique si les membres et les bots peuvent voir et rechercher les adresses. Les invités ne le peuvent jamais.',
+    'Will not work until an administrator takes ownership.':
+        'Ne fonctionnera plus tant qu’un administrateur n’en sera pas devenu propriétaire.',
     'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
         'Vous avez déjà un compte ici. Saisissez son mot de passe pour l’associer à votre identifiant d’entreprise. Si ce n’est pas le vôtre, contactez votre administrateur.',
     'You are not connected. Only your drafts are up to date.':
@@ -1857,8 +1878,6 @@ export default {
     'Use single sign-on': 'Utiliser l’authentification unique',
     'Use these to log in on another phone or computer.':
         'Utilisez ces identifiants pour vous connecter sur un autre téléphone ou ordinateur.',
-    'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the channel.':
-        'Utilisez ce lien dans tout outil compatible avec les webhooks Slack. Toute personne qui le possède peut publier ici. Pour le révoquer, retirez son bot du canal.',
     'Use your authenticator app': 'Utiliser l’application d’authentification',
     'Use your recovery key': 'Utiliser la clé de récupération',
     'used in the last 24 hours': 'utilisé au cours des dernières 24 heures',

@@ -118,6 +118,8 @@ export default {
         '組織の全員が参加して新しいメッセージを読めるようになります。',
     'Anyone in the organization will be able to read all messages, including earlier ones.':
         '組織の全員が過去の分を含むすべてのメッセージを読めるようになります。',
+    'Anyone who has this link can post here. To revoke it, remove its bot from the channel.':
+        'このリンクを知っている人は誰でもここに投稿できます。無効にするには、ボットをチャンネルから外してください。',
     'Anyone who opens this link can log in as {who}. Do not share it with anyone else.':
         'このリンクを開いた人は誰でも{who}さんとしてログインできます。ほかの人には共有しないでください。',
     'Appearance': '外観',
@@ -137,6 +139,7 @@ export default {
     'Ask your administrator to upgrade it to Parley 0.5 or later.':
         'Parley 0.5以降へのアップグレードを管理者に依頼してください。',
     'Balanced the partitions': 'パーティションを再配置しました',
+    'Become the owner of this channel?': 'このチャンネルのオーナーになりますか？',
     'Blockquote': '引用ブロック',
     'Browse': '探す',
     'Canceled the rebuild of the search index': '検索インデックスの再構築をキャンセルしました',
@@ -156,6 +159,8 @@ export default {
     'Delete this scheduled message?': 'この予約メッセージを削除しますか？',
     'Deleted user': '削除されたユーザー',
     'Deleted': '削除しました',
+    'Deliveries have failed since {time}. They are retried every 10 minutes.':
+        '{time}から配信に失敗しています。10分ごとに再試行されます。',
     'DMs': 'DM',
     'Deleted unused objects from the bucket': 'バケットから未使用のオブジェクトを削除しました',
     'Deleting…': '削除中…',
@@ -168,7 +173,9 @@ export default {
     'Email me a link instead': '代わりにメールでリンクを受け取る',
     'Export your workspace, copy the archive to the server, and run this command there. Add --dry-run to see first what it would import.':
         'ワークスペースをエクスポートし、アーカイブをサーバーにコピーして、このコマンドを実行してください。--dry-runを付けると、インポートされる内容を事前に確認できます。',
+    'Failing': '失敗中',
     'First steps': 'はじめに',
+    'Format': '形式',
     'From {bot}, only visible to you': '{bot}から（あなただけに表示）',
     'from the command line': 'コマンドラインで作成',
     Hidden: '非表示',
@@ -177,10 +184,14 @@ export default {
     'In 1 hour': '1時間後',
     'In 30 minutes': '30分後',
     'In 4 hours': '4時間後',
+    'In the settings of your GitHub repository, add a webhook with this URL and secret.':
+        'GitHubリポジトリの設定で、このURLとシークレットを使ってWebhookを追加してください。',
     'Issued a new token for {on}': '{on}の新しいトークンを発行しました',
     'Check that your other device shows this number, and approve the login there.':
         'もう一方のデバイスにこの番号が表示されていることを確認し、そちらでログインを承認してください。',
     'Checked and repaired the derived data': '派生データを検査して修復しました',
+    'Keeps working. They may still know its URL.':
+        '引き続き動作します。本人がURLを知っている可能性があります。',
     'Last day of access (optional)': 'アクセス最終日（任意）',
     'Later': '後で',
     'Leave unencrypted': '暗号化しない',
@@ -191,6 +202,7 @@ export default {
         '会社のログインでログインして、アカウントにリンクしてください。',
     'Log in with your company username and password.':
         '会社のユーザー名とパスワードでログインしてください。',
+    'Markdown (tools for Mattermost)': 'Markdown（Mattermost向けツール）',
     'Message to {chat}': '{chat}へのメッセージ',
     'Messages in an encrypted chat cannot be scheduled, because only your devices can encrypt them.':
         '暗号化されたチャットのメッセージは、お使いのデバイスでしか暗号化できないため予約できません。',
@@ -225,6 +237,9 @@ export default {
     'Reminder: {chat}': 'リマインダー：{chat}',
     'Reminder': 'リマインダー',
     'Reminders': 'リマインダー',
+    'Replace the URL of {who}? The old one will stop working at once.':
+        '{who}のURLを再発行しますか？古いURLはすぐに使えなくなります。',
+    'Replace URL': 'URLを再発行',
     'Restored lost objects from a backup': '失われたオブジェクトをバックアップから復元しました',
     'Revoke this invitation? Its link will stop working.':
         'この招待を取り消しますか？リンクは使えなくなります。',
@@ -254,10 +269,13 @@ export default {
     'Set the number of replicas: {on}': 'レプリカ数を設定しました：{on}',
     'Set the preferred zones': '優先ゾーンを設定しました',
     'Set the rule for cold history: {how}': 'コールド履歴のルールを設定しました：{how}',
+    'Slack (most tools)': 'Slack（ほとんどのツール）',
     'Slash commands cannot be scheduled.': 'スラッシュコマンドは予約できません。',
     'Snooze': 'スヌーズ',
     'Started rebuilding the search index': '検索インデックスの再構築を開始しました',
     'Status ends': 'ステータスの終了',
+    'Take ownership of {who}? It will keep sending to {host}, so make sure that you trust that server.':
+        '{who}を引き継ぎますか？引き続き{host}に送信されるため、信頼できるサーバーであることを確認してください。',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'チャットが暗号化されました。テキストをコピーして送信してください。',
     'The invitation link that they joined with and any links that they created will be revoked.':
@@ -266,6 +284,7 @@ export default {
     'The recovery key that was shown will not work until you confirm it.':
         '確認が完了するまで、表示された復元キーは使用できません。',
     'The server is out of date': 'サーバーのバージョンが古くなっています',
+    'They own these integrations:': '次のインテグレーションを所有しています：',
     'This account is linked to another company login. Contact your administrator.':
         'このアカウントは別の会社のログインにリンクされています。管理者に連絡してください。',
     'This cannot be undone.': 'この操作は元に戻せません。',
@@ -279,6 +298,7 @@ export default {
     'Visible to members': 'メンバーに表示',
     'Whether members and bots can see and look up addresses. Guests never can.':
         'メンバーとボットがアドレスを表示・検索できるかどうか。ゲストはできません。',
+    'Will not work until an administrator takes ownership.': '管理者が引き継ぐまで動作しません。',
     'You already have an account here. Enter its password to link it to your company login. If it is not yours, contact your administrator.':
         'すでにアカウントがあります。そのパスワードを入力して、会社のログインにリンクしてください。ご自身のアカウントでない場合は、管理者に連絡してください。',
     'You are not connected. Only your drafts are up to date.':
@@ -1796,8 +1816,6 @@ export default {
     'Use single sign-on': 'シングルサインオンを使う',
     'Use these to log in on another phone or computer.':
         '別のスマートフォンやコンピューターでログインするときに使います。',
-    'Use this link in any tool that supports Slack webhooks. Anyone who has it can post here. To revoke it, remove its bot from the channel.':
-        'このリンクは、SlackのWebhookに対応したツールで使えます。リンクを知っている人は誰でもここに投稿できます。無効にするには、そのボットをチャンネルから外してください。',
     'Use your authenticator app': '認証アプリを使う',
     'Use your recovery key': '復元キーを使う',
     'used in the last 24 hours': '24時間以内に使用',

@@ -244,7 +244,13 @@ test('a new webhook comes with a command that posts a message', async () => {
     await openTab('Incoming webhooks');
     await page.getByText('lets another tool post').waitFor();
     await check('no-webhooks');
+    const colleague = cluster.user('user21');
+    const { c } = await colleague.ask('chat.new', { key: 'x', title: 'aside', users: [boss.id] });
+    await page.locator(`[data-chat="${c}"]`).waitFor();
     await press('Add a webhook');
+    await dialog().getByLabel('Name').waitFor();
+    const offered = dialog().getByRole('combobox', { name: 'Channel' }).locator('option');
+    assert.deepEqual(await offered.allTextContents(), ['#general']);
     await dialog().getByLabel('Name').fill('Builds');
     await press('Create');
     const command = await dialog().getByLabel('Command to send a test message').inputValue();
@@ -259,6 +265,28 @@ test('a new webhook comes with a command that posts a message', async () => {
     await page.goBack();
     await openTab('Incoming webhooks');
     await act('Builds', 'Remove', 'Remove');
+});
+
+test('deactivating a user lists their webhook, and offers to replace its URL', async () => {
+    const leaver = cluster.user('user22');
+    const { c } = await leaver.ask('chat.new', { key: 'ci', title: 'ci', users: [boss.id] });
+    await leaver.ask('chat.role', { c, users: [boss.id], role: 'admin' });
+    const hooks = [];
+    for (const name of ['Nightly', 'Weekly']) hooks.push(await leaver.ask('hook.new', { c, name }));
+    await openTab('People');
+    await act('Colleague 122', 'Deactivate');
+    await dialog().getByText('Keeps working').first().waitFor();
+    await check('deactivate-integrations');
+    await press('Replace URL: Nightly');
+    await press('Replace URL');
+    const url = await page.getByLabel('Link', { exact: true }).inputValue();
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: 'Replace URL: Nightly' }).waitFor({ state: 'detached' });
+    await press('Deactivate', dialog());
+    await row('Colleague 122').getByText('Deactivated').waitFor();
+    const post = async (to) => (await fetch(to, { method: 'POST', body: '{"text":"x"}' })).status;
+    const urls = [url, ...hooks.map(({ path }) => cluster.origin() + path)];
+    assert.deepEqual(await Promise.all(urls.map(post)), [200, 404, 200]);
 });
 
 test('a reported message is deleted', async () => {

@@ -67,14 +67,14 @@ async function takeOver() {
     return secret;
 }
 
-test('an administrator takes over the webhook and the bots of a deactivated user', async () => {
+test('an administrator takes over the command and the bots of a deactivated user', async () => {
     const maker = cluster.user('maker');
     await cluster.parley('user', 'role', 'maker', 'admin');
     const { c } = await cluster
         .user('admin')
         .ask('chat.new', { key: 'g', title: 'G', users: ['maker'] });
     await cluster.user('admin').ask('chat.role', { c, users: ['maker'], role: 'admin' });
-    await maker.ask('hook.new', { c, name: 'Monitor' });
+    await maker.ask('command.add', { c, name: 'monitor', url: cluster.origin() });
     const member = await maker.ask('bot.add', { name: 'Builder' });
     const loner = await maker.ask('bot.add', { name: 'Loner' });
     await maker.ask('chat.add', { c, users: [member.u] });
@@ -97,7 +97,7 @@ test('an administrator takes over the webhook and the bots of a deactivated user
         await line.getByText('suspended').waitFor({ state: 'hidden' });
         return secret;
     };
-    const url = await takeOverMember('Monitor');
+    const url = await takeOverMember('monitor');
     assert.equal((await fetch(url, { method: 'POST', body: '{"text":"Back"}' })).status, 200);
     assert.equal(await userOf(await takeOverMember('Builder')), member.u);
 

@@ -241,6 +241,7 @@ test('a tool writes into a group by a link; a command that is not there is no me
     await zoe.getByLabel('Allow mentions such as @channel').check();
     await zoe.getByRole('button', { name: 'Create link' }).click();
     await zoe.locator('dialog').getByRole('button', { name: 'Copy' }).waitFor();
+    assert.equal(await zoe.getByRole('button', { name: 'Create link' }).count(), 0, 'only once');
     const link = await zoe.getByLabel('Link', { exact: true }).inputValue();
     const posted = await fetch(link, {
         method: 'POST',
