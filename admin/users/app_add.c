@@ -56,7 +56,7 @@ static int store_server(const struct cli *cli, const struct bot_setup *setup, st
     if (server.events_since_ms == 0) server.events_since_ms = client_time_ms(task->client);
     action_server_put(txn, setup->bot.id, &server);
     /* The app would get the events of those channels twice. */
-    return bot_drop_webhooks(txn, setup->bot.id, slice_str(""));
+    return bot_drop_webhooks(txn, setup->bot.id, slice_str(""), &(seq_t){0});
 }
 
 static int run(struct cli *cli)

@@ -173,7 +173,7 @@ int bot_setup_finish(struct cli *cli, struct bot_setup *setup)
     return err == 0 ? 0 : cli_fail(EXIT_FAILED, "%s: %s", name, err_text(err));
 }
 
-int bot_drop_webhooks(struct db_txn *txn, struct slice bot, struct slice chat)
+int bot_drop_webhooks(struct db_txn *txn, struct slice bot, struct slice chat, seq_t *done)
 {
     struct db_scan *scan = db_scan(
         txn->task, query_attributes(slice_str(HOOKS_STREAM), slice_str(HOOKS_TARGET), RELAYS_MAX));
@@ -183,7 +183,14 @@ int bot_drop_webhooks(struct db_txn *txn, struct slice bot, struct slice chat)
         if (!key_strip(item.key, HOOKS_TARGET, &id) || relay_decode(item.value, &old) != 0 ||
             !slice_equal(old.bot, bot) || (chat.len > 0 && !slice_equal(old.chat, chat)))
             continue;
-        db_drop(txn, db_name(txn->task, HOOKS_PROGRESS, id));
+        struct slice key = db_name(txn->task, HOOKS_PROGRESS, id);
+        struct relay_progress progress;
+        struct item_view stored;
+        int err = db_get(txn->task, slice_str(HOOKS_STREAM), key, &stored);
+        if (err != 0) return err;
+        bool has_moved = relay_progress_decode(stored.value, &progress) == 0 && progress.done > old.from;
+        *done = has_moved ? progress.done : old.from;
+        db_drop(txn, key);
         db_drop(txn, db_name(txn->task, HOOKS_TARGET, id));
     }
     return scan->err;

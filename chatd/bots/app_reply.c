@@ -1,12 +1,14 @@
 /* chatd/bots/app_reply.c -- see app_reply.h. */
 #include "chatd/bots/app_reply.h"
 
+#include "chatd/bots/long_text.h"
 #include "chatd/bots/payload.h"
 #include "chatd/bots/slack_form.h"
 #include "chatd/bots/slack_json.h"
 #include "chatd/proto/base64.h"
 #include "chatd/proto/secret.h"
 #include "chatd/slack/body.h"
+#include "chatd/slack/convert.h"
 
 enum {
     ATTEMPTS_MAX = 3, /* Each attempt may take 10 s, and clients wait 30 s at most. */
@@ -53,7 +55,7 @@ int app_reply_read_tree(struct app_reply *reply, json_t *tree, bool incomplete)
     const struct slack_reader reader = {.name_of = reply->mentions ? name_of : NULL,
                                         .arg = reply,
                                         .clickable = reply->server.url.len > 0,
-                                        .keeps_form = true};
+                                        .keeps_form = true, .bytes_max = LONG_TEXT_BYTES_MAX};
     return slack_read_tree(tree, incomplete, &reader, reply->message);
 }
 
@@ -169,7 +171,10 @@ static bool make_body(struct app_reply *reply)
     struct task *task = reply->rpc->task;
     const struct slack_message *message = reply->message;
     bool has_actions = message->controls.actions != NULL, fits = true;
-    reply->body = text_body(task, buf_bytes(&message->text));
+    struct buf *shortened = task_buf(task);
+    bool is_long = message->text.len > SLACK_TEXT_BYTES_MAX;
+    if (is_long) markdown_convert(buf_bytes(&message->text), SLACK_TEXT_BYTES_MAX, shortened);
+    reply->body = text_body(task, buf_bytes(is_long ? shortened : &message->text));
     if (message->name.len > 0) slack_set(reply->body, "as", buf_bytes(&message->name));
     if (client_level(task->client) < LEVEL_SLACK_APPS) name_elements(task, message);
     json_object_set(reply->body, "actions", message->controls.actions);
@@ -276,10 +281,25 @@ static struct reply delete_private(const struct app_reply *reply)
     return tell(reply, slack_own(reply->rpc->task, body));
 }
 
+/* Edits and private replies cannot get a file, so their text is truncated instead. */
+static int attach_long_text(struct app_reply *reply)
+{
+    struct task *task = reply->rpc->task;
+    struct buf *text = &reply->message->text;
+    if (text->len <= SLACK_TEXT_BYTES_MAX || is_private(reply) || is_edit(reply) || reply->media != NULL) return 0;
+    struct long_text message = {.bot = reply->bot, .chat = reply->chat, .text = buf_bytes(text)};
+    int err = long_text_attach(task, reply->rpc->worker, &message);
+    if (err != 0) return err;
+    buf_keep(text, message.text);
+    if (message.media.len > 0) reply->media = slack_own(task, json_loadb(message.media.data, message.media.len, 0, NULL));
+    return 0;
+}
+
 static struct reply deliver_content(struct app_reply *reply)
 {
     struct task *task = reply->rpc->task;
     struct slack_message *message = reply->message;
+    if (attach_long_text(reply) != 0) return (struct reply){.status = 503};
     const char *problem = app_reply_check(reply).message;
     if (problem != NULL) {
         controls_free(&message->controls);

@@ -19,6 +19,8 @@ enum { USERS_MAX = 62 };
 struct resolver {
     slack_name_fn name_of; /* May be NULL. */
     void *arg;
+    bool markdown;
+    size_t bytes_max;
     json_t *names; /* Display names by id; JSON null if unknown. */
     json_t *mentions, *typed_mentions;
 };
@@ -120,7 +122,8 @@ static struct slack_message convert(const json_t *tree, bool incomplete, struct 
                                     .arg = resolver,
                                     .bare_mentions = !typed_names_off,
                                     .incomplete = incomplete,
-                                    .bytes_max = SLACK_TEXT_BYTES_MAX};
+                                    .markdown = resolver->markdown,
+                                    .bytes_max = resolver->bytes_max ?: SLACK_TEXT_BYTES_MAX};
     const json_t *type = json_object_get(tree, "response_type");
     const json_t *replace = json_object_get(tree, "replace_original");
     struct slack_message message = {.mentions = resolver->mentions = json_array(),
@@ -175,8 +178,11 @@ int slack_read_tree(json_t *tree, bool incomplete, const struct slack_reader *re
     expand_markdown_text(tree);
     json_t *form = slack_form_of(tree);
     if (reader->clickable) controls_extract(form, tree, &controls);
-    struct slack_message message = convert(
-        tree, incomplete, &(struct resolver){.name_of = reader->name_of, .arg = reader->arg});
+    struct slack_message message = convert(tree, incomplete,
+                                           &(struct resolver){.name_of = reader->name_of,
+                                                              .arg = reader->arg,
+                                                              .markdown = reader->markdown,
+                                                              .bytes_max = controls.actions == NULL ? reader->bytes_max : 0});
     controls_place(&controls, &message.text);
     message.controls = controls;
     /* A webhook's request may wait for long, so it must not keep a large tree. */

@@ -244,6 +244,13 @@ test("messages within Slack's limits fit", async () => {
     }
 });
 
+test('a long text is attached as a file', async () => {
+    const text = 'A line of the build log\n'.repeat(1500).trim();
+    const { b, media } = await stored((await post({ text })).ts);
+    assert.match(b.text, /the full text is attached/);
+    assert.equal(media[0].size, text.length);
+});
+
 test('markup notifies, plain text does not, and a channel is shown by its name', async () => {
     const hidden = await group('Hidden', { users: [] });
     const sent = async (fields) => stored((await post(fields)).ts);
