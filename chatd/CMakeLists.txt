@@ -32,6 +32,7 @@ add_library(parley_chat STATIC
   proto/out.c
   proto/poll.c
   proto/position.c
+  proto/posix_zone.c
   proto/recurrence.c
   proto/scan.c
   proto/secret.c

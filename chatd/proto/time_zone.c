@@ -2,8 +2,7 @@
  *
  * The system's tzdata is preferred, because it gets updates and ICU's copy does not. The C library
  * supports only one zone per process, so this module parses the TZif files (RFC 8536) itself. It
- * falls back to ICU for old zone names that browsers still report, and for daylight saving time
- * after a file's last transition, which on Debian is in 2037. */
+ * falls back to ICU for old zone names that browsers still report. */
 #include "chatd/proto/time_zone.h"
 
 #include <fcntl.h>
@@ -12,6 +11,7 @@
 #include <unicode/ustring.h>
 #include <unistd.h>
 
+#include "chatd/proto/posix_zone.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
@@ -51,6 +51,7 @@ static struct block read_block(struct reader *r, size_t time_bytes)
     return block;
 }
 
+/* `file` must be followed by a NUL. */
 static bool offset_in_file(struct slice file, int64_t time_s, int32_t *offset_s)
 {
     struct reader r = reader_of(file);
@@ -62,24 +63,26 @@ static bool offset_in_file(struct slice file, int64_t time_s, int32_t *offset_s)
     while (past > 0 &&
            (int64_t)big_endian(slice_range(block.times, 8 * past - 8, 8 * past)) > time_s)
         past--;
-    bool has_yearly_rule = memchr(footer.data, ',', footer.len) != NULL;
+    /* The footer is a line with the rule for all times after the last transition. */
+    if (past == block.indexes.len && memchr(footer.data, ',', footer.len) != NULL)
+        return posix_zone_offset((const char *)footer.data + 1, time_s, offset_s);
     size_t at =
         past == 0 ? 0 : (size_t)TYPE_BYTES * ((const uint8_t *)block.indexes.data)[past - 1];
-    if ((past == block.indexes.len && has_yearly_rule) || at >= block.types.len) return false;
+    if (at >= block.types.len) return false;
     *offset_s = (int32_t)big_endian(slice_range(block.types, at, at + 4));
     return true;
 }
 
 static bool offset_from_system(const char *zone, int64_t time_ms, int32_t *offset_s)
 {
-    char path[32 + TIME_ZONE_BYTES_MAX], file[ZONE_FILE_BYTES_MAX];
+    char path[32 + TIME_ZONE_BYTES_MAX], file[ZONE_FILE_BYTES_MAX] = "";
     /* The name comes from a user, so reject path traversal, and lowercase files such as
      * "localtime", which are not zones. */
     if (zone[0] < 'A' || zone[0] > 'Z' || strchr(zone, '.') != NULL) return false;
     snprintf(path, sizeof(path), "/usr/share/zoneinfo/%s", zone);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) return false;
-    ssize_t len = read(fd, file, sizeof(file));
+    ssize_t len = read(fd, file, sizeof(file) - 1);
     close(fd);
     return len > 0 && offset_in_file((struct slice){file, (size_t)len}, time_ms / 1000, offset_s);
 }

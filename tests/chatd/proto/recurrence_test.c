@@ -3,8 +3,10 @@
 
 #include <criterion/criterion.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <time.h>
 
+#include "chatd/proto/time_zone.h"
 #include "log/base/pack.h"
 
 #define MINUTES "%Y-%m-%d %H:%M"
@@ -101,6 +103,32 @@ Test(recurrence, the_local_time_stays_when_the_clocks_change)
     /* The system's files end in 2037. */
     EXPECT(DAILY("2027-01-01T09:00", "Europe/Berlin"), "2050-10-29 00:00", "2050-10-29 07:00",
            "2050-10-30 08:00");
+}
+
+/* The system's files list no transitions after 2037. Compare with the C library, which reads the
+ * same files, once a week and on both sides of each change. */
+Test(recurrence, offsets_after_2037_follow_the_rule_in_the_zone_file)
+{
+    static const char *const ZONES[] = {
+        "Africa/Cairo",         "America/Nuuk",     "America/Ojinaga", "America/Ciudad_Juarez",
+        "America/Scoresbysund", "America/Santiago", "Europe/Dublin",   "Australia/Lord_Howe",
+        "Pacific/Chatham",      "Antarctica/Troll"};
+    time_t from = ms_of("2040-01-01 00:00") / 1000, to = ms_of("2041-01-02 00:00") / 1000;
+    for (size_t i = 0; i < ARRAY_COUNT(ZONES); i++) {
+        setenv("TZ", ZONES[i], 1);
+        tzset();
+        struct tm before, after;
+        for (time_t at = from; at < to; at += 1800) {
+            int32_t offset_s;
+            localtime_r(&(time_t){at - 1}, &before);
+            localtime_r(&at, &after);
+            if (before.tm_gmtoff == after.tm_gmtoff && at % (7 * 86400) != 0) continue;
+            cr_assert(time_zone_offset(ZONES[i], at * 1000 - 1, &offset_s), "%s", ZONES[i]);
+            cr_expect_eq(offset_s, before.tm_gmtoff, "%s before %ld", ZONES[i], at);
+            cr_assert(time_zone_offset(ZONES[i], at * 1000, &offset_s));
+            cr_expect_eq(offset_s, after.tm_gmtoff, "%s at %ld", ZONES[i], at);
+        }
+    }
 }
 
 Test(recurrence, a_skipped_time_occurs_once_after_the_gap)
