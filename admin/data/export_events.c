@@ -22,7 +22,8 @@ struct chat_out {
     unsigned long long page_number;
     seq_t first; /* The first event that was exported. */
     uint64_t count;
-    int64_t time_ms; /* When the current event was originally sent. */
+    int64_t time_ms;         /* When the current event was originally sent. */
+    struct poll_result poll; /* The votes in the current event. */
 };
 
 static int chat_err(const struct chat_out *chat)
@@ -134,6 +135,18 @@ static int64_t written_ms(const struct record_view *record, int64_t previous_ms)
     return event_beside(record, IMPORTED_AT, &at) ? slice_integer(at) : previous_ms;
 }
 
+/* One user's export does not say how others have voted. */
+static void write_poll(struct chat_out *chat)
+{
+    struct export *export = chat->export;
+    page_poll(export->user.len == 0 ? &export->names : NULL, &chat->poll, chat->html);
+    out_key(chat->line, "tally");
+    out_array(chat->line);
+    for (unsigned option = 1; option <= chat->poll.options_count; option++)
+        out_uint(chat->line, poll_result_count(&chat->poll, option));
+    out_array_end(chat->line);
+}
+
 static int write_event(struct chat_out *chat, const struct record_view *record)
 {
     struct export *export = chat->export;
@@ -147,7 +160,8 @@ static int write_event(struct chat_out *chat, const struct record_view *record)
         .linked = export->user.len > 0 ? UINT64_MAX : chat->first};
     if (page_of(record->seq) != chat->page_number) start_page(chat, page_of(record->seq));
     page_event(&export->names, &event, chat->html);
-    line->len--; /* Remove the JSON object's closing brace, so that the files can be added. */
+    line->len--; /* Remove the JSON object's closing brace, so that fields can be added. */
+    if (chat->poll.options_count > 0) write_poll(chat);
     err = write_files(chat, record);
     out_object_end(line);
     /* JSON Lines needs one event per line, but a body is stored as the client sent it and may
@@ -171,16 +185,16 @@ static int write_events(struct chat_out *chat)
     if (err == 0 && held) err = names_add_held(&export->names, chat->id);
     struct db_scan *scan = scan_records(export->task, chat->id);
     scan->query.with_hidden = held;
+    const struct edit_reader reader = {export->task, chat->id, .with_hidden = held};
     const struct task_block *mark = task_mark(export->task);
     for (struct record_view record;
          err == 0 && scan_next_readable(scan, &record, &export->lost_count);) {
         output_progress("exporting: %" PRIu64 " chat%s, %" PRIu64 " event%s so far",
                         PLURAL(export->chats_count), PLURAL(export->events_count));
         task_free_since(export->task, mark);
+        bool deleted = record.flags & RECORD_ERASED; /* A held copy of a poll has no votes. */
         if (held && record_is_wiped(&record)) err = hold_recover(export->task, chat->id, &record);
-        if (err == 0)
-            err = edit_fill_redacted(
-                &(struct edit_reader){export->task, chat->id, .with_hidden = held}, &record);
+        if (err == 0) err = edit_fill_redacted(&reader, &record);
         if (err != 0) break;
         chat->time_ms = written_ms(&record, chat->time_ms);
         /* Keep scanning past `until_ms`, because an import may have appended older events after
@@ -190,7 +204,9 @@ static int write_events(struct chat_out *chat)
         if (export->user.len > 0 && !slice_equal(event_user(&record), export->user) &&
             !reminder_belongs_to(&record, export->user))
             continue;
-        err = write_event(chat, &record);
+        chat->poll = (struct poll_result){0};
+        if (!deleted) err = poll_result_read(&reader, &record, &chat->poll);
+        if (err == 0) err = write_event(chat, &record);
     }
     return err != 0 ? err : scan->err;
 }

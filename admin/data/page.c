@@ -178,6 +178,25 @@ void page_event(struct names *names, const struct page_event *event, struct buf 
     json_decref(body);
 }
 
+void page_poll(struct names *names, const struct poll_result *result, struct buf *out)
+{
+    buf_str(out, "<div class=\"deed\">Result at the time of the export:");
+    for (unsigned option = 1; option <= result->options_count; option++) {
+        unsigned count = poll_result_count(result, option);
+        const char *user, *separator = ": ";
+        json_t *vote;
+        buf_printf(out, "\nOption %u has %u vote%s", option, count, count == 1 ? "" : "s");
+        json_object_foreach(result->votes, user, vote)
+        {
+            if (names == NULL || json_integer_value(vote) != option) continue;
+            buf_str(out, separator);
+            put_name(out, names_of(names, slice_str(user)));
+            separator = ", ";
+        }
+    }
+    buf_str(out, "</div>\n");
+}
+
 void page_file(const char *path, struct slice name, struct slice mime, struct buf *out)
 {
     static const char *const PICTURES[] = {"image/png", "image/jpeg", "image/gif", "image/webp"};

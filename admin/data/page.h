@@ -7,6 +7,7 @@
 
 #include "admin/data/names.h"
 #include "chatd/db/chat_codec.h"
+#include "chatd/polls/result.h"
 
 /* PAGE_FILE formats a page's file name from its number. page_of returns the number of the page that
  * shows event `seq`. */
@@ -27,6 +28,8 @@ struct page_event {
     seq_t linked; /* References to events before this seq are shown as plain text, not as links. */
 };
 void page_event(struct names *names, const struct page_event *event, struct buf *out);
+/* Write the result of the poll in the previous event. If `names` is NULL, leave out the voters. */
+void page_poll(struct names *names, const struct poll_result *result, struct buf *out);
 /* Write an attachment of the previous event. `path` is relative to the export's folder, or NULL if
  * the file is gone. */
 void page_file(const char *path, struct slice name, struct slice mime, struct buf *out);

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "chatd/chat/edits.h"
 #include "chatd/chat/mention_list.h"
 #include "chatd/proto/json.h"
 #include "chatd/proto/normalize.h"
@@ -303,26 +302,17 @@ static void put_list(struct buf *out, const json_t *list)
     free(text);
 }
 
-int mentions_read_replaced(struct task *task, struct send *send)
+void mentions_keep_replaced(struct send *send, const struct record_view *version)
 {
-    struct record_view version;
     struct slice value;
-    /* The transaction's checks reject these. */
-    if (send->sender.role == ROLE_NONE ||
-        target_verdict(send->kind, send->sender.role, &send->target) == VERDICT_DENIED)
-        return 0;
-    int err = edit_read_mentions(&(struct edit_reader){task, .chat = send_chat(send)}, send->re,
-                                 &version);
-    if (err != 0) return err == ERR_COLD_LOST ? 0 : err;
-    json_t *list = mention_list_read(&version);
-    if (json_array_size(list) > 0 || mention_list_stored(&version).len > 0) {
+    json_t *list = mention_list_read(version);
+    if (json_array_size(list) > 0 || mention_list_stored(version).len > 0) {
         put_list(&send->list.replaced, list);
         for (size_t i = 0; i + 1 < ARRAY_COUNT(MENTION_FIELDS); i++)
-            if (event_beside(&version, MENTION_FIELDS[i], &value))
+            if (event_beside(version, MENTION_FIELDS[i], &value))
                 put_field(&send->list.replaced, MENTION_FIELDS[i], value);
     }
     json_decref(list);
-    return 0;
 }
 
 static void list_add(json_t *list, struct slice entry)

@@ -58,8 +58,8 @@ void group_reach_write_users(const struct group_reach *reach, enum reach_result 
 /* Add the mentioned groups' members to the send's mentions and payload. Returns 0, or sets
  * *fault. */
 MUST_CHECK int mention_groups(struct task *task, struct send *send, struct fault *fault);
-/* Read the mentions of the version that an edit replaces into send->list. */
-MUST_CHECK int mentions_read_replaced(struct task *task, struct send *send);
+/* Copy the mentions of the version that an edit replaces into send->list. */
+void mentions_keep_replaced(struct send *send, const struct record_view *version);
 /* Add the resolved list to the payload, if the send needs one. This is its last change. */
 void mentions_store(struct send *send);
 /* After an edit is stored, stop keeping its message unread for the users whom it no longer names.

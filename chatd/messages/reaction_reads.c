@@ -106,7 +106,7 @@ int reactions_read(const struct reaction_reader *reader, struct message_reaction
     unsigned few_count = 0;
     for (unsigned i = 0; i < count; i++) {
         struct message_reactions *one = messages[i];
-        if (one->last == 0) continue;
+        if (one->last == 0 || room == NULL) continue;
         one->list = reactions_get(&room->rooms->reactions, room_chat(room), one->message,
                                   room->reactions_erased);
         task_defer(reader->task, release, one->list);

@@ -14,7 +14,8 @@ struct message_reactions {
 
 struct reaction_reader {
     struct task *task;
-    /* Used only before the first read, because it may be freed while the task waits. */
+    /* Used only before the first read, because it may be freed while the task waits. Outside a
+     * worker it is NULL, and the caller provides each message's `list`. */
     struct room *room;
     /* Run a query on the chat. The callback must set query->stream. */
     int (*read)(void *arg, struct store_query *query);

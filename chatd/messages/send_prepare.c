@@ -8,6 +8,7 @@
  * reads from the log store and waits for the cache to catch up. */
 #include "chatd/messages/send_prepare.h"
 
+#include "chatd/chat/edits.h"
 #include "chatd/chat/old_dm.h"
 #include "chatd/db/audit.h"
 #include "chatd/db/group_dm.h"
@@ -24,6 +25,7 @@
 #include "chatd/messages/send_limits.h"
 #include "chatd/messages/send_reply.h"
 #include "chatd/net/sock.h"
+#include "chatd/proto/poll.h"
 #include "log/base/bytes.h"
 
 /* A cheaper delivery needs no deposit, because the price of the write limits a burst of those. */
@@ -106,17 +108,37 @@ static bool needs_online(const struct send *send)
            send->sender.role != ROLE_NONE;
 }
 
+/* Read the version that an edit replaces, and set *problem if the edit would change a poll. A
+ * concurrent edit does not matter, because it has to keep the options too. */
+static int read_replaced(struct task *task, struct send *send, const char **problem)
+{
+    const struct edit_reader reader = {task, .chat = send_chat(send)};
+    struct record_view version, edit = send_record(send);
+    /* The transaction's checks reject these. */
+    if (send->sender.role == ROLE_NONE ||
+        target_verdict(send->kind, send->sender.role, &send->target) == VERDICT_DENIED)
+        return 0;
+    int err = edit_read_mentions(&reader, send->re, &version);
+    if (err == 0) err = edit_fill_redacted(&reader, &version);
+    if (err != 0) return err == ERR_COLD_LOST ? 0 : err;
+    if (send->list.wanted) mentions_keep_replaced(send, &version);
+    if (version.seq != 0 && !(version.flags & RECORD_ERASED))
+        *problem = poll_edit_problem(event_body(&version), event_body(&edit));
+    return 0;
+}
+
 /* Do the last steps that can refuse the send, and then commit it. */
 static void check_and_commit(struct task *task, struct send *send)
 {
     struct fault fault = {0};
+    const char *problem = NULL;
     int err = send->kind == EVENT_REACT ? send_read_reactions(task, send) : 0;
     if (send->if_version != 0) err = send_read_version(task, send);
-    if (err == 0 && send->kind == EVENT_EDIT && send->list.wanted)
-        err = mentions_read_replaced(task, send);
+    if (err == 0 && send->kind == EVENT_EDIT) err = read_replaced(task, send, &problem);
     if (err != 0)
         fail_unsent(send, err);
-    else if ((needs_online(send) && mention_online(task, send, &fault) != 0) ||
+    else if ((problem != NULL && fault_set(&fault, FAULT_DENIED, "%s", problem) != 0) ||
+             (needs_online(send) && mention_online(task, send, &fault) != 0) ||
              send_check_pins(task, send, &fault) != 0)
         send_refuse(send, &fault, false);
     else

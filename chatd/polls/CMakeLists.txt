@@ -1,2 +1,3 @@
 target_sources(parley_chat PRIVATE
-  op_poll.c)
+  op_poll.c
+  result.c)

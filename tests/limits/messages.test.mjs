@@ -102,7 +102,7 @@ test('10,000 reactions stop only further reactions', async () => {
     await send(author, c, reaction(older, 'yes', false));
 });
 
-test('a repeated vote changes nothing, and nobody can use up the votes of others', async () => {
+test('a repeated vote changes nothing, options stay, and nobody can use up the votes of others', async () => {
     const c = await newChannel();
     const [one, two] = ['1\ufe0f\u20e3', '2\ufe0f\u20e3'];
     const text = `Lunch?\n${one} Pizza\n${two} Soup`;
@@ -119,6 +119,18 @@ test('a repeated vote changes nothing, and nobody can use up the votes of others
     assert.deepEqual(await poll(), { votes: { [userId(1)]: 1 }, head: first + 2 });
     await Promise.all([vote(1, one, false), vote(1, one)]);
     assert.equal((await poll()).votes[userId(1)], 1);
+
+    const edit = (b, target = re) => send(author, c, { k: 'edit', re: target, b });
+    const refused = { t: 'DENIED', msg: /poll/ };
+    for (const question of ['Dinner?', 'Supper?']) {
+        await assert.rejects(
+            edit({ poll: true, text: `Lunch?\n${one} Soup\n${two} Pizza` }),
+            refused,
+        );
+        await assert.rejects(edit({ text }), refused);
+        await edit({ poll: true, text: text.replace('Lunch?', question) });
+    }
+    await assert.rejects(edit({ poll: true, text }, await send(author, c)), refused);
 
     const flood = repeat(3000, (i) => vote(2, `emoji ${i}`));
     await assert.rejects(flood, { t: 'BIG', msg: /at most 50 times/ });

@@ -5,6 +5,7 @@ import { stem } from 'porter2';
 import { unescaped } from '../base/escapes.js';
 import { t } from '../base/translate.js';
 import { namedLike, phrase as normalizePhrase, plain } from '../base/words.js';
+import { KEYCAPS, pollOf } from '../chats/polls.js';
 import { isTemporary } from '../connection/wire.js';
 import { oneLine } from '../users/people.js';
 import { encryptionError } from './keys.js';
@@ -332,6 +333,20 @@ function entryOf({ people }, ev) {
     return `${[head, ...notes].join(' ')}\n${lines.map((line) => `    ${withoutControls(line)}\n`).join('')}\n`;
 }
 
+/**
+ * Returns a message's reactions. In a poll, each option has its votes, of which a person has only one.
+ * @param {Client} client @param {string} c @param {any} ev
+ */
+async function reactionsOf({ session }, c, { s, r = [], b, e, fwd, encryption }) {
+    const keycaps = KEYCAPS.slice(0, pollOf(e?.b ?? b)?.options.length ?? 0);
+    if (keycaps.length === 0 || fwd || encryption) return r;
+    const votes = Object.values((await session.request('poll.get', { c, s })).votes);
+    return [
+        ...keycaps.map((keycap, at) => [keycap, votes.filter((vote) => vote === at + 1).length]),
+        ...r.filter((/** @type {any[]} */ [emoji]) => !keycaps.includes(emoji)),
+    ];
+}
+
 /** @param {Client} client @param {string} c @param {AbortSignal} [signal] */
 export async function exportChat(client, c, signal) {
     /** @type {Blob[]} A browser can move blobs to disk. */
@@ -340,7 +355,7 @@ export async function exportChat(client, c, signal) {
     client.title(c); // This requests it, if it is not known yet.
     for await (const ev of messagesOf(client, c, signal)) {
         await client.people.load([ev.u]);
-        entries.push(entryOf(client, ev));
+        entries.push(entryOf(client, { ...ev, r: await reactionsOf(client, c, ev) }));
         if (entries.length < PAGE) continue;
         parts.push(new Blob(entries.reverse()));
         entries = [];

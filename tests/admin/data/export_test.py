@@ -87,6 +87,23 @@ class Export(unittest.TestCase):
         self.assertIn("rm *a*", Page(folder / "page-1.html").text)
         self.assertIn("rm *a*", parley("chat", "tail", group))
 
+    def test_a_poll_has_its_result(self) -> None:
+        out, one, two = WORK / "poll", "1\ufe0f\u20e3", "2\ufe0f\u20e3"
+        ann, ben, cy = User("ann"), User("ben"), User("cy")
+        group = ann.ask("chat.new", key="poll", title="Poll", users=["ben", "cy"])["c"]
+        body = {"poll": True, "text": f"Lunch?\n{one} Pizza\n{two} Soup"}
+        poll = ann.ask("send", c=group, key="p", k="msg", b=body)["s"]
+        for number, (user, emoji) in enumerate([(ann, one), (ben, two), (cy, one), (cy, two), (ann, "x")]):
+            user.do("send", c=group, key=f"v{number}", k="react", re=poll, b={"e": emoji})
+        ann.do("send", c=group, key="e", k="edit", re=poll, b=body)
+        ann.do("send", c=group, key="f", k="msg", fwd={"c": group, "s": poll})
+        parley("chat", "export", group, out)
+        events = lines(out / "chat-1/events.jsonl")
+        self.assertEqual([event["tally"] for event in events if "tally" in event], [[1, 2]])
+        self.assertIn("Option 1 has 1 vote: ann\nOption 2 has 2 votes: ben, cy", Page(out / "chat-1/page-1.html").text)
+        parley("user", "export", "ann", WORK / "own-poll")
+        self.assertIn("Option 2 has 2 votes\n", Page(WORK / "own-poll/chat-1/page-1.html").text)
+
     def test_a_range_goes_by_the_original_times_and_over_pages(self):
         midnight = 1500076800  # 2017-07-15.
         parley("import", zipped("old.zip", {
