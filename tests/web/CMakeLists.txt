@@ -55,6 +55,7 @@ parley_add_test(web_logic_test unit NEEDS web unit_packages
     search/typed_filters.test.mjs
     sidebar/sections.test.mjs
     timers/recurrence.test.mjs
+    timers/reminder_text.test.mjs
   DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 parley_add_test(web_build_test compute NEEDS build:web
   COMMAND ${NODE} --test --test-reporter=tap app/build.test.mjs

@@ -14,22 +14,23 @@ const oneLine = (text) => text.replace(/\s+/g, ' ').trim();
  */
 export function pollBody(question, options) {
     const lines = options.map((option, at) => `${KEYCAPS[at]} ${oneLine(option)}`);
-    const text = [CHART + oneLine(question), ...lines].join('\n');
-    return { text, literal: [[0, [...text].length]], poll: true };
+    return { text: [CHART + oneLine(question), ...lines].join('\n'), poll: true };
 }
 
 /**
  * @param {any} body
+ * @param {string} [source] - the text with its invisible escapes, to take the result from
  * @returns {{question: string, options: string[]} | null} null unless the body is a well-formed poll
  */
-export function pollOf(body) {
+export function pollOf(body, source = body?.text) {
     if (body?.poll !== true || typeof body.text !== 'string') return null;
-    const [first, ...lines] = /** @type {string[]} */ (body.text.split('\n'));
+    const lines = /** @type {string[]} */ (body.text.split('\n')).slice(1);
     if (lines.length < 2 || lines.length > KEYCAPS.length) return null;
     if (!lines.every((line, at) => line.startsWith(`${KEYCAPS[at]} `))) return null;
+    const [first, ...options] = source.split('\n');
     return {
         question: first.startsWith(CHART) ? first.slice(CHART.length) : first,
-        options: lines.map((line, at) => line.slice(KEYCAPS[at].length + 1)),
+        options: options.map((line) => line.slice(line.indexOf(' ') + 1)),
     };
 }
 

@@ -9,7 +9,7 @@ import { t } from '../i18n/i18n.js';
 import { sourceOf } from '../markdown/body.js';
 import { unescaped, unmarked } from '../markdown/markdown.js';
 import { textNodes } from '../markdown/render.js';
-import { timerDialog } from '../timers/open.js';
+import { remindDialog } from '../timers/open.js';
 import { REMINDER_BOT } from '../timers/timers.js';
 import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
@@ -164,9 +164,7 @@ export class Commands {
         const { one, th } = this.composer;
         // The composer clears itself first. A bare command is not worth keeping as a draft.
         if (text) queueMicrotask(() => this.composer.giveBack(one, typed));
-        timerDialog(t('New reminder'), (forms, dialog) =>
-            forms.remindCommand(this.composer, dialog, { c: one.c, th, typed, text }),
-        );
+        remindDialog(this.composer, { c: one.c, th, typed, text });
     }
 
     /** @param {string} typed @param {{name: string, text: string}} command */

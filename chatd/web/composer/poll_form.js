@@ -2,31 +2,16 @@
 
 import { html } from 'lit-html';
 
-import { randomId } from '../../js/base/ids.js';
+import { cleanText, randomId } from '../../js/base/ids.js';
 import { KEYCAPS, pollBody } from '../../js/chats/polls.js';
 import { t } from '../i18n/i18n.js';
 import { form, hint, labeled } from '../ui/forms.js';
 import { notTaken } from './not_taken.js';
+import { linesOf, partsOf } from './poll_text.js';
+import { findUsernames } from './usernames.js';
 
 const QUESTION_MAX = 300;
 const OPTION_MAX = 200;
-
-/** Reads `Question`, `"Question" "A" "B"` with any kind of quotes, or one part per line. @param {string} text */
-export function partsOf(text) {
-    const QUOTED =
-        /["\u201c\u201d\u201e\u00ab]([^"\u201c\u201d\u201e\u00bb]*)["\u201c\u201d\u00bb]/g;
-    const allQuoted = text.replace(QUOTED, '').trim() === '';
-    return linesOf(
-        allQuoted ? [...text.matchAll(QUOTED)].map(([, part]) => part).join('\n') : text,
-    );
-}
-
-/** @param {string} text */
-const linesOf = (text) =>
-    text
-        .split('\n')
-        .map((line) => line.trim())
-        .filter(Boolean);
 
 /** Returns what is wrong with the poll, or ''. @param {string} question @param {string[]} options */
 function problemOf(question, options) {
@@ -46,15 +31,34 @@ function problemOf(question, options) {
 export function pollForm(composer, dialog, { one, th, typed, text }) {
     if (composer.confidential) return hint(t('Polls do not work in an encrypted chat.'));
     const [question = '', ...options] = partsOf(text);
+    const { mentions } = composer;
+    mentions.prepare(one);
     /** @param {Record<string, string>} fields */
-    const create = (fields) => {
+    const create = async (fields) => {
         const poll = /** @type {const} */ ([fields.question.trim(), linesOf(fields.options)]);
         const problem = problemOf(...poll);
         if (problem) throw { msg: problem };
-        const why = one.send(pollBody(...poll), randomId(8), { th: th || undefined });
+        const draft = cleanText(pollBody(...poll).text);
+        const withNames = await findUsernames(
+            mentions,
+            one,
+            mentions.read(one, draft).missed.unknown,
+        );
+        const { b, ment, missed } = composer.bodyOf(one, withNames(draft));
+        const isHere = composer.one === one && composer.th === th;
+        const broadcast = isHere && composer.broadcast.checked;
+        const why = one.send({ ...b, poll: true }, randomId(8), {
+            th: th || undefined,
+            broadcast,
+            ment,
+        });
         if (why !== null) throw { msg: notTaken(why) };
         dialog.close();
-        if (composer.one !== one || composer.th !== th || composer.text !== typed) return;
+        mentions.sent(one);
+        if (!isHere) return;
+        composer.broadcast.checked = false;
+        composer.showHint(missed, { b });
+        if (composer.text !== typed) return;
         composer.area.value = '';
         composer.changed();
     };

@@ -3,10 +3,12 @@
 
 import { html, nothing, render } from 'lit-html';
 
+import { BOUNDARY } from '../../js/base/escapes.js';
 import { KEYCAPS, pollOf } from '../../js/chats/polls.js';
 import { messageEntry } from '../chat/message_entry.js';
 import { emojiNode } from '../emoji/custom.js';
 import { t, tn } from '../i18n/i18n.js';
+import { contentOf, excerpt } from '../messages/excerpt.js';
 import { h } from '../ui/dom.js';
 import { glyph } from '../ui/kit.js';
 import { Pager } from '../ui/pager.js';
@@ -87,15 +89,18 @@ export class ReactionsCard {
         /** @param {Item} item */
         const entry = (item) => {
             const { message } = client.messages.get(item.c, item.s);
-            const poll = pollOf(message?.b);
+            const content = message?.b?.poll && contentOf(client, item.c, message);
+            const poll = content && pollOf(content.b, content.text);
+            /** The boundary keeps it from starting a list or a quote. @param {string} source */
+            const label = (source) => excerpt({ ...content, text: BOUNDARY + source });
             const reactions = byOthers(message).map(([name, count]) => {
                 const option = poll?.options[KEYCAPS.indexOf(name)];
                 const text = option
-                    ? html`<bdi>${option}</bdi>: ${tn('{n} vote', '{n} votes', count)}`
+                    ? html`<bdi>${label(option)}</bdi>: ${tn('{n} vote', '{n} votes', count)}`
                     : html`${emojiNode(name)} ${count}`;
                 return html`<span class="inbox-emoji">${text}</span>`;
             });
-            const note = poll?.question ?? itemText(client, item);
+            const note = poll ? label(poll.question) : itemText(client, item);
             return messageEntry(view.app, item, reactions, { note });
         };
         render(

@@ -57,7 +57,7 @@ class MessageControls extends HTMLElement {
     draw() {
         if (!this.latest || !this.isConnected) return;
         const { row, text } = this.latest;
-        const poll = pollOf(row.b);
+        const poll = pollOf(row.b, row.text);
         if (poll) render(this.poll.render(poll, this.latest), this);
         else
             render(

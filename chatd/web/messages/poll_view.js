@@ -2,10 +2,12 @@
 
 import { html, nothing } from 'lit-html';
 
+import { BOUNDARY } from '../../js/base/escapes.js';
 import { randomId } from '../../js/base/ids.js';
 import { completeAfter, KEYCAPS, Tally } from '../../js/chats/polls.js';
 import { notTaken } from '../composer/not_taken.js';
 import { t, tn } from '../i18n/i18n.js';
+import { unmarked } from '../markdown/markdown.js';
 import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
 import { memberRow } from '../ui/forms.js';
@@ -18,6 +20,10 @@ import { distinctName } from '../users/names.js';
 
 const VOTERS_PAGE = 50;
 const RELOAD_MS = 3000; // The shortest time between two requests for the votes.
+const LABEL_LETTERS = 300;
+
+/** The boundary keeps a question or an option from starting a list or a quote. @param {string} source */
+const plainLabel = (source) => unmarked(BOUNDARY + source, LABEL_LETTERS);
 
 export class PollView {
     /** @type {Tally | null} */
@@ -75,7 +81,7 @@ export class PollView {
     }
 
     /** @param {{question: string, options: string[]}} poll @param {Shown} shown */
-    render({ question, options }, { row, context: { one, actions } }) {
+    render({ question, options }, { row, text: formatted, context: { one, actions } }) {
         const { me } = one.client;
         const encrypted = one.client.encryption.isEncrypted(one.c);
         const known = row.poll ? this.votes(one, row, options.length) : null;
@@ -84,25 +90,28 @@ export class PollView {
         const voters = options.map(() => []);
         for (const [user, option] of votes) voters[option - 1]?.push(user);
         const total = voters.reduce((sum, users) => sum + users.length, 0);
-        /** @param {string} label @param {number} at */
+        /** A label lies over its button, because a button cannot contain links. @param {string} label @param {number} at */
         const option = (label, at) => {
             const mine = votes.get(me) === at + 1;
-            return html`<button
-                type="button"
-                class="poll-option"
-                aria-pressed=${mine}
-                ?disabled=${encrypted || !actions?.react}
-                @click=${() => vote(one, row.s, votes.get(me) ?? 0, mine ? 0 : at + 1)}
-            >
-                <progress
-                    max=${total || 1}
-                    value=${voters[at].length}
-                    aria-hidden="true"
-                ></progress>
-                <span class="poll-label" dir="auto">${label}</span
-                >${mine ? glyph(row.pending === 'react' ? 'clock' : 'one') : nothing}
-                <span class="poll-count">${known ? voters[at].length : nothing}</span>
-            </button>`;
+            const count = known ? `, ${tn('{n} vote', '{n} votes', voters[at].length)}` : '';
+            return html`<div class="poll-row">
+                <button
+                    type="button"
+                    class="poll-option"
+                    aria-label=${plainLabel(label) + count}
+                    aria-pressed=${mine}
+                    ?disabled=${encrypted || !actions?.react}
+                    @click=${() => vote(one, row.s, votes.get(me) ?? 0, mine ? 0 : at + 1)}
+                >
+                    <progress
+                        max=${total || 1}
+                        value=${voters[at].length}
+                        aria-hidden="true"
+                    ></progress>
+                    ${mine ? glyph(row.pending === 'react' ? 'clock' : 'one') : nothing}
+                    <span class="poll-count">${known ? voters[at].length : nothing}</span></button
+                ><span class="poll-label">${formatted(BOUNDARY + label)}</span>
+            </div>`;
         };
         const retry = () => {
             this.why = '';
@@ -110,9 +119,12 @@ export class PollView {
         };
         const [text, onclick] = this.why
             ? [t('Try again'), retry]
-            : [tn('{n} vote', '{n} votes', total), () => votersDialog(one, options, voters)];
-        return html`<div class="poll" role="group" aria-label=${question}>
-            <strong dir="auto">${question}</strong>
+            : [
+                  tn('{n} vote', '{n} votes', total),
+                  () => votersDialog(one, options.map(plainLabel), voters),
+              ];
+        return html`<div class="poll" role="group" aria-label=${plainLabel(question)}>
+            <strong>${formatted(BOUNDARY + question)}</strong>
             ${options.map(option)}
             <div class="quiet-text">
                 ${encrypted ? t('Polls do not work in an encrypted chat.') : this.why}

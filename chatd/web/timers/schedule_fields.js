@@ -59,14 +59,19 @@ export class ScheduleFields {
     /**
      * @param {import('../../js/client.js').Client} client
      * @param {import('./timers.js').Timer} [timer] - the one that is being changed
-     * @param {[number, string][]} [more] - times to offer before the usual ones
+     * @param {object} [options]
+     * @param {[number, string][]} [options.more] - times to offer before the usual ones
+     * @param {{at?: number, repeat?: Rule}} [options.suggested] - what the user's text says. If it
+     *     names no time, none is preselected.
      */
-    constructor(client, timer, more) {
+    constructor(client, timer, { more, suggested } = {}) {
+        const { at, repeat } = timer ?? suggested ?? {};
+        if (suggested && !at) more = [[NaN, t('Choose a time')]];
         this.client = client;
         this.timer = timer;
-        this.once = timeField(t('When'), client.now(), timer?.at, more);
+        this.once = timeField(t('When'), client.now(), at, more);
         /** @type {Omit<Rule, 'every'> & {every: Rule['every'] | ''}} Without `days`, they follow `start`. */
-        this.state = { every: '', interval: 1, start: '', tz: deviceZone(), ...timer?.repeat };
+        this.state = { every: '', interval: 1, start: '', tz: deviceZone(), ...repeat };
         this.initial = { ...this.state };
         this.zones = [
             ...new Set([this.state.tz, deviceZone(), 'UTC', ...Intl.supportedValuesOf('timeZone')]),
@@ -118,7 +123,9 @@ export class ScheduleFields {
         // Without `at`, an edit keeps an occurrence that is due at this moment.
         if (rule) return timer ? { repeat: rule } : { at: 0, repeat: rule };
         if (this.state.every) throw { msg: t('Choose at least one day.') }; // The browser checks the rest.
-        return { at: chosenTime(values, this.client.now()), repeat: timer?.repeat && {} };
+        const at = chosenTime(values, this.client.now());
+        if (Number.isNaN(at)) throw { msg: t('Choose a time') };
+        return { at, repeat: timer?.repeat && {} };
     }
 
     /** The browser keeps what the user types, so the inputs only get initial values. */

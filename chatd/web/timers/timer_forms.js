@@ -5,7 +5,7 @@ import { html, nothing } from 'lit-html';
 import { unescaped } from '../../js/base/escapes.js';
 import { bytesOf, cleanText, isVisible, linkTo, randomId } from '../../js/base/ids.js';
 import { byName, referencesIn } from '../../js/base/mentions.js';
-import { t } from '../i18n/i18n.js';
+import { locale, t } from '../i18n/i18n.js';
 import { sourceOf } from '../markdown/body.js';
 import { asSent } from '../markdown/typed.js';
 import { attempt, toast } from '../ui/dialogs.js';
@@ -23,6 +23,7 @@ import { REMINDER_BOT } from './timers.js';
 /** @import { App } from '../app/app.js' */
 /** @import { Composer } from '../composer/composer.js' */
 /** @import { Dialog } from '../ui/kit.js' */
+/** @import { Reading } from './reminder_text.js' */
 /** @import { Timer } from './timers.js' */
 /** @typedef {{s: number, ts: number, b: {text: string}}} Due - a message from the reminder bot */
 
@@ -150,7 +151,7 @@ function addressee(client, text) {
  * @param {object} options
  * @param {{c: string, s: number, th?: number}} [options.about]
  * @param {Timer} [options.timer]
- * @param {string} [options.given] - the text of a /remind command
+ * @param {Reading & {to?: string, ignored?: string}} [options.given] - what a /remind command says
  * @param {Composer} [options.composer] - with it, a new reminder can go to a whole chat
  * @param {() => void} [options.saved]
  */
@@ -162,7 +163,7 @@ export function reminderForm(client, dialog, { about, timer, given, composer, sa
         ? `[${about.s ? t('View the message') : t('Open the chat')}](${linkTo(location.href, { th: 0, ...about })})`
         : (LINK_LINE.exec(old)?.[0].trim() ?? '');
     const note = old.replace(LINK_LINE, '').replaceAll('\n', ' ');
-    const { note: typedNote, to, ignored } = addressee(client, given ?? '');
+    const { to, ignored, at, repeat } = given ?? {};
     const here = to ? undefined : about; // A channel that the command names takes the place of this chat.
     const input = html`<input
         name="note"
@@ -170,12 +171,14 @@ export function reminderForm(client, dialog, { about, timer, given, composer, sa
         autocomplete="off"
         maxlength=${NOTE_LETTERS_MAX}
         ?required=${!link || Boolean(to)}
-        value=${given ? typedNote.replace(/\s*\n\s*/g, ' ') : unescaped(note)}
+        value=${given ? given.note.replace(/\s*\n\s*/g, ' ') : unescaped(note)}
     />`;
-    const when = new ScheduleFields(client, timer);
+    const when = new ScheduleFields(client, timer, { suggested: given });
     const fields = [
         when.element,
-        given ? hint(t('Choose the time here. It is not read from your note.')) : nothing,
+        given && !at && !repeat
+            ? hint(t('No future time was found in your text. Choose it here.'))
+            : nothing,
         labeled(t('Note'), input),
         ignored
             ? hint(
@@ -221,8 +224,9 @@ export function reminderForm(client, dialog, { about, timer, given, composer, sa
  * @param {Composer} composer
  * @param {Dialog} dialog
  * @param {{c: string, th: number, typed: string, text: string}} command
+ * @param {typeof import('./reminder_text.js').readReminder} readReminder
  */
-export function remindCommand(composer, dialog, { c, th, typed, text }) {
+export function remindCommand(composer, dialog, { c, th, typed, text }, readReminder) {
     const { client } = composer.app;
     const about = c === client.direct(REMINDER_BOT) ? undefined : { c, s: 0, th };
     const saved = () => {
@@ -238,7 +242,9 @@ export function remindCommand(composer, dialog, { c, th, typed, text }) {
         composer.commands.ask(typed, { name: 'remind', text });
     };
     if (composer.commands.able) client.groups.commands(c).then(giveWay, () => {});
-    return reminderForm(client, dialog, { about, given: text, composer, saved });
+    const { note, ...whom } = addressee(client, text);
+    const given = text ? { ...whom, ...readReminder(note, client.now(), locale()) } : undefined;
+    return reminderForm(client, dialog, { about, given, composer, saved });
 }
 
 /** Deletes a reminder that is due. @param {Client} client @param {Due} reminder */
@@ -355,7 +361,7 @@ export function messageForm({ client, thread: { composer } }, dialog, timer) {
         .value=${old}
         @input=${() => composer.mentions.prepare(one)}
     ></textarea>`;
-    const when = new ScheduleFields(client, timer, [[0, t('Send now')]]);
+    const when = new ScheduleFields(client, timer, { more: [[0, t('Send now')]] });
     const fields = [labeled(t('Message'), area), when.element];
     return form(fields, t('Save'), async (values) => {
         if (client.encryption.isEncrypted(c))

@@ -5,6 +5,7 @@ import { after, before, test } from 'node:test';
 
 import { pollBody } from '../../../chatd/js/chats/polls.js';
 import { WebSocket } from '../../../chatd/js/connection/socket.js';
+import { exportChat } from '../../../chatd/js/encryption/search.js';
 import { connect } from '../../../chatd/js/node.js';
 import { notYet, until } from '../../lib/until.mjs';
 import { violationsIn } from '../lib/axe.mjs';
@@ -79,9 +80,33 @@ test('a poll counts one changeable vote per person, live and after a reload', as
     assert.deepEqual(await violationsIn(alice), []);
     await options(alice).last().click();
     await shows(bob, '0,1');
-    await bob.getByRole('button', { name: '1 vote' }).click();
+    await bob.getByRole('button', { name: '1 vote', exact: true }).click();
     await bob.getByRole('dialog').getByText(/carol/i).waitFor();
     await bob.keyboard.press('Escape');
+});
+
+test('a poll has mentions, emoji and links, and the text export has its result', async () => {
+    const site = `${new URL(alice.url()).origin}/menu`; // Another host would get a link preview.
+    const typed = `"@channel Lunch with @bob and @nobody?" ":pizza: Pizza" "- See [menu](${site})"`;
+    await say(alice, `/poll ${typed}`);
+    await alice.getByRole('dialog').getByRole('button', { name: 'Create poll' }).click();
+    await alice.getByText('@nobody did not notify anyone').waitFor();
+    const poll = bob.getByRole('group', { name: 'Lunch with' });
+    await poll.locator('.reference.me[data-user=bob]').waitFor();
+    await poll.getByText('🍕 Pizza').waitFor();
+    await poll.getByText('- See menu').waitFor();
+    await poll.getByRole('link', { name: 'menu' }).click({ trial: true });
+    const dan = cluster.user('dan');
+    const { s, mentions } = (await dan.ask('hist', { c, back: true, limit: 1 })).ev[0];
+    assert.deepEqual(mentions.toSorted(), ['@all', 'bob']);
+    for (const e of ['1️⃣', '2️⃣']) await dan.ask('send', { c, key: e, k: 'react', re: s, b: { e } });
+    await shows(poll, '0,1');
+    assert.deepEqual(await violationsIn(bob), []);
+
+    const session = { request: (op, fields) => dan.ask(op, fields) };
+    const people = { load() {}, name: String };
+    const client = { session, people, title: String, encryption: { decrypting: new Map() } };
+    assert.match(await (await exportChat(client, c)).text(), /menu\)\n {4}1️⃣ 0, 2️⃣ 1\n/);
 });
 
 test('an old poll shows its votes in a preview, and follows them far above the latest message', async () => {

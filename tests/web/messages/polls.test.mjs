@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { KEYCAPS, pollBody, pollOf, Tally } from '../../../chatd/js/chats/polls.js';
+import { partsOf } from '../../../chatd/web/composer/poll_text.js';
 
 test('a poll is read back from its text, and other texts are not polls', () => {
     const body = pollBody(' Where\nto? ', ['A', '2️⃣ B']);
@@ -10,6 +11,29 @@ test('a poll is read back from its text, and other texts are not polls', () => {
     for (const text of ['Q', 'Q\n1️⃣ A', 'Q\n1️⃣ A\n3️⃣ B', 7])
         assert.equal(pollOf({ poll: true, text }), null);
     assert.equal(pollOf({ text: body.text }), null);
+});
+
+test('the text of /poll is split however people separate its parts', () => {
+    for (const text of [
+        '"Lunch?" "Pizza" "Soup"',
+        'Lunch? "Pizza" "Soup"',
+        '“Lunch?”, “Pizza", "Soup”',
+        "'Lunch?' 'Pizza' ‘Soup’",
+        '「Lunch?」「Pizza」、「Soup」',
+        'Lunch? «Pizza» or «Soup»?',
+        'Lunch? Pizza, Soup',
+        'Lunch?, Pizza,Soup',
+        'Lunch? Pizza or Soup',
+        'Lunch? | Pizza | Soup',
+        'Lunch?\n- Pizza\n2. Soup',
+    ])
+        assert.deepEqual(partsOf(text), ['Lunch?', 'Pizza', 'Soup'], text);
+    assert.deepEqual(partsOf('Watch "Dune"? "Yes" "No"'), ['Watch "Dune"?', 'Yes', 'No']);
+    assert.deepEqual(partsOf("Who's in? 'I'm in' 'No'"), ["Who's in?", "I'm in", 'No']);
+    assert.deepEqual(partsOf('Price? 1,000, 2,000'), ['Price?', '1,000', '2,000']);
+    assert.deepEqual(partsOf('昼食？ピザ、スープ'), ['昼食？', 'ピザ', 'スープ']);
+    for (const text of ['Hi all, who is in, and when?', 'Shall we watch "Dune"', 'Tea or coffee?'])
+        assert.deepEqual(partsOf(text), [text]);
 });
 
 test("only a person's latest vote counts, until they take that one back", () => {

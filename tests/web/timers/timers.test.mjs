@@ -408,17 +408,24 @@ test('/remind and a message to the bot open the form, which keeps the text until
     await area.press('Enter');
     await dialog().locator('select:focus').waitFor();
     await check('remind-command');
+    await press('Save', dialog());
+    await dialog().getByRole('alert').getByText('Choose a time').waitFor();
+    await dialog().getByLabel('When').selectOption('In 1 hour');
     await submit('Save');
     assert.match((await reminder('call Ann')).text, /Open the chat/);
     assert.equal(await area.inputValue(), '');
 
     await bob.ask('timer.remind', { id: 'hello', at: 0, text: 'Stretch' });
     await openChat('d/bob/bot:reminders', 'Stretch');
-    await area.fill('remind me tomorrow at 9');
+    await area.fill('remind me on 3 January 2090 at 9 to check the oven');
     await area.press('Enter');
-    await dialog().getByText('It is not read from your note').waitFor();
+    await dialog()
+        .getByLabel('When')
+        .locator('option:checked', { hasText: '2090' })
+        .waitFor({ state: 'attached' });
     await submit('Save');
-    assert.equal((await reminder('remind me')).text, 'remind me tomorrow at 9');
+    const { text, at } = await reminder('check');
+    assert.deepEqual([text, at], ['check the oven', Date.parse('2090-01-03T09:00+09:00')]);
     const { ev } = await bob.ask('hist', { c: 'd/bob/bot:reminders', back: true });
     assert.equal(ev.at(-1).b.text, 'Stretch');
 });
@@ -429,11 +436,15 @@ test('/remind #channel chooses that channel, and any other name is pointed out',
         await messageBox(page).press('Enter');
     };
     await openChat('d/bob/bot:reminders', 'Stretch');
-    await remind('/remind #launch Send the invoices');
+    await remind('/remind #launch Send the invoices every Thursday and Saturday at 8:30 am');
     assert.equal(await dialog().getByLabel('Note').inputValue(), 'Send the invoices');
+    await dialog().getByText('Every week on Thursday and Saturday at').waitFor();
     await submit('Save');
     const timer = (await timers()).find(({ b }) => b?.text === 'Reminder: Send the invoices');
-    assert.equal(timer.c, c);
+    assert.deepEqual(
+        [timer.c, timer.repeat.days, timer.repeat.start.slice(11)],
+        [c, [4, 6], '08:30'],
+    );
     await bob.ask('timer.cancel', { id: timer.id });
     for (const name of ['#nowhere', '@alice']) {
         await remind(`/remind ${name} Call back`);
