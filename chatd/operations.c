@@ -63,6 +63,7 @@
     X(SILENCE_OPS)       /* admin/ */      \
     X(ADMIN_USER_OPS)    /* admin/ */      \
     X(USER_COUNT_OPS)    /* admin/ */      \
+    X(WELCOME_OPS)       /* admin/ */      \
     X(SETTINGS_OPS)      /* admin/ */      \
     X(OWNED_OPS)         /* admin/ */      \
     X(RETENTION_OPS)     /* admin/ */      \

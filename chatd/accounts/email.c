@@ -44,7 +44,7 @@ struct delivery {
     void (*done)(void *arg, enum smtp_outcome outcome);
     void *arg;
     struct smtp_request request;
-    struct smtp_result result;
+    struct smtp_result result, *result_out;
     enum smtp_outcome outcome;
 };
 
@@ -70,6 +70,7 @@ static void send_mail(struct env_work *work)
     if (delivery->tries == 1 && delivery->request.now_ms - delivery->posted_ms > WAIT_MS_MAX) {
         snprintf(delivery->result.why, sizeof(delivery->result.why),
                  "it waited too long behind other emails, because the mail server is slow");
+        delivery->result.stage = SMTP_CONNECT;
         delivery->outcome = SMTP_FAILED;
     } else {
         delivery->outcome = smtp_send(&delivery->request, &delivery->result);
@@ -134,6 +135,7 @@ static void mail_sent(struct env_work *work)
     delivery->thread->busy = false;
     start_queued(worker);
     budget_leave(&delivery->waiter);
+    if (delivery->result_out != NULL) *delivery->result_out = delivery->result;
     if (delivery->done != NULL) delivery->done(delivery->arg, delivery->outcome);
     explicit_bzero(delivery->text, strlen(delivery->text));
     free(delivery->user);
@@ -181,7 +183,8 @@ void email_post(struct worker *worker, const struct email *email)
                                   .to = mem_string(email->to),
                                   .text = mem_string(email->text),
                                   .done = email->done,
-                                  .arg = email->arg};
+                                  .arg = email->arg,
+                                  .result_out = email->result};
     if (email->unsubscribe.len > 0) delivery->unsubscribe = mem_string(email->unsubscribe);
     delivery->mail = (struct mail){.from = config->mail.from,
                                    .from_name = config->mail.from_name,

@@ -35,6 +35,7 @@ struct email {
      * email that the server refuses temporarily (4xx). */
     void (*done)(void *arg, enum smtp_outcome outcome);
     void *arg;
+    struct smtp_result *result; /* Optional: it is filled in just before `done` runs. */
 };
 void email_post(struct worker *worker, const struct email *email);
 /* Like email_post, with a printf-style text of at most 1,000 bytes. */

@@ -9,6 +9,7 @@ target_sources(parley_chat PRIVATE
   op_silence.c
   op_user_count.c
   op_users.c
+  op_welcome.c
   owned.c
   people.c
   retention.c

@@ -12,8 +12,16 @@
 
 enum { SCAN_ENTRIES_MAX = 1000 }; /* The most entries to scan per page, even if few match. */
 
-enum filter { FILTER_ALL, FILTER_ADMINS, FILTER_GUESTS, FILTER_DEACTIVATED };
-static const char *const FILTERS[] = {"all", "admins", "guests", "deactivated"};
+enum filter {
+    FILTER_ALL,
+    FILTER_ADMINS,
+    FILTER_GUESTS,
+    FILTER_DEACTIVATED,
+    FILTER_NEVER_LOGGED_IN,
+    FILTER_NO_ADDRESS,
+};
+static const char *const FILTERS[] = {"all",         "admins",          "guests",
+                                      "deactivated", "never_logged_in", "no_address"};
 static const char *const ROLES_BY_NAME[] = {RANK_ADMIN, RANK_MEMBER, RANK_GUEST};
 
 /* ---- listing ---- */
@@ -24,10 +32,19 @@ struct user_list {
     int err;
 };
 
+/* Apply the part of the filter that the checks in op_admin_users cannot express. */
+static bool passes_filter(size_t filter, const struct person_view *user)
+{
+    if (filter != FILTER_NEVER_LOGGED_IN && filter != FILTER_NO_ADDRESS) return true;
+    return user->joined_ms > 0 && !user->off && user->seen_ms == 0 &&
+           (filter == FILTER_NEVER_LOGGED_IN || user->address == NULL);
+}
+
 static void write_user(struct user_list *list, const struct person_view *user)
 {
     struct rpc *rpc = list->rpc;
     struct buf *out = rpc->reply;
+    if (!passes_filter(arg_choice(rpc->args, "filter"), user)) return;
     bool wanted = !arg_flag(rpc->args, "no_factor");
     if (!wanted && list->err == 0) list->err = person_lacks_factor(rpc->task, user, &wanted);
     if (!wanted) return;
@@ -45,6 +62,8 @@ static void write_user(struct user_list *list, const struct person_view *user)
     if (user->sso) out_key_bool(out, "oidc", true);
     if (user->joined_ms > 0) out_key_uint(out, "joined", (uint64_t)user->joined_ms);
     if (user->seen_ms > 0) out_key_uint(out, "seen", (uint64_t)user->seen_ms);
+    if (user->joined_ms > 0 && user->address == NULL) out_key_bool(out, "no_address", true);
+    if (user->welcomed_ms > 0) out_key_uint(out, "welcomed", (uint64_t)user->welcomed_ms);
     if (user->silent_ms > env_wall_ms(rpc->task->env))
         out_key_uint(out, "silent", (uint64_t)user->silent_ms);
     out_object_end(out);
@@ -80,10 +99,13 @@ static int op_admin_users(struct rpc *rpc)
         [FILTER_ALL] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_ERASED)},
         [FILTER_ADMINS] = {TXN_IF_EQUALS, slice_str(USER_RANK), .value = slice_str(RANK_ADMIN)},
         [FILTER_GUESTS] = {.kind = TXN_IF_PRESENT, .key = slice_str(USER_GUEST)},
-        [FILTER_DEACTIVATED] = {.kind = TXN_IF_PRESENT, .key = slice_str(USER_OFF)}};
-    static const enum directory_list LISTS[] = {[FILTER_ADMINS] = DIRECTORY_ADMINS,
-                                                [FILTER_GUESTS] = DIRECTORY_GUESTS,
-                                                [FILTER_DEACTIVATED] = DIRECTORY_DEACTIVATED};
+        [FILTER_DEACTIVATED] = {.kind = TXN_IF_PRESENT, .key = slice_str(USER_OFF)},
+        [FILTER_NEVER_LOGGED_IN] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_SEEN)},
+        [FILTER_NO_ADDRESS] = {.kind = TXN_IF_ABSENT, .key = slice_str(USER_SEEN)}};
+    static const enum directory_list LISTS[ARRAY_COUNT(FILTERS)] = {
+        [FILTER_ADMINS] = DIRECTORY_ADMINS,
+        [FILTER_GUESTS] = DIRECTORY_GUESTS,
+        [FILTER_DEACTIVATED] = DIRECTORY_DEACTIVATED};
     const struct txn_check checks[] = {by_filter[FILTER_ALL],
                                        by_filter[arg_choice(rpc->args, "filter")]};
     const struct people_query wanted = {
@@ -219,8 +241,12 @@ const struct op_row ADMIN_USER_OPS[] = {
                   "the beginnings of words in a name, or a whole login. The user with that login "
                   "comes first, and does not count toward `limit`",
                   .max = 256),
-         OPTIONAL("filter", CHOICE, "`all` (the default), `admins`, `guests` or `deactivated`",
-                  CHOICES(FILTERS)),
+         OPTIONAL(
+             "filter", CHOICE,
+             "`all` (the default), `admins`, `guests`, `deactivated`, `never_logged_in` for the "
+             "active accounts that have never been online, or `no_address` for those of them "
+             "that have no verified email address",
+             CHOICES(FILTERS)),
          OPTIONAL("no_factor", BOOL,
                   "only users with a session that requiring a second factor would block"),
          OPTIONAL("from", STRING, "the `next` that the previous page returned",

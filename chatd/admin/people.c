@@ -4,7 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
+#include "chatd/accounts/welcome_sent.h"
 #include "chatd/db/access_rows.h"
 #include "chatd/db/lease.h"
 #include "chatd/live/permit.h"
@@ -22,16 +24,17 @@ enum {
 static const struct {
     const char *prefix;
     uint32_t count;
-} PARTS[] = {{USER_NAME, 1},
-             {LOGIN_STREAMS, LOGIN_ROWS_MAX},
-             {USER_RANK, 1},
-             {USER_GUEST, 1},
-             {USER_LEASE, LEASE_SOURCES},
-             {USER_OFF, 1},
-             {USER_ACCOUNT, 1},
-             {USER_SILENCE, 1},
-             {USER_SEEN, 1},
-             {USER_DEVICE, ACCESS_DEVICES_MAX}};
+} PARTS[] = {
+    {USER_NAME, 1},
+    {LOGIN_STREAMS, LOGIN_ROWS_MAX},
+    {USER_RANK, 1},
+    {USER_GUEST, 1},
+    {USER_LEASE, LEASE_SOURCES},
+    {USER_OFF, 1},
+    {USER_ACCOUNT, 2}, /* With USER_WELCOMED, which needs the address from LOGIN_STREAMS. */
+    {USER_SILENCE, 1},
+    {USER_SEEN, 1},
+    {USER_DEVICE, ACCESS_DEVICES_MAX}};
 
 static void apply_attribute(struct person_view *person, const struct item_view *item)
 {
@@ -51,6 +54,8 @@ static void apply_attribute(struct person_view *person, const struct item_view *
         person->confirmed_until_ms = time_ms;
     if (slice_is(item->key, USER_OFF)) person->off = true;
     if (slice_is(item->key, USER_ACCOUNT)) person->joined_ms = time_ms;
+    if (slice_is(item->key, USER_WELCOMED) && person->address != NULL)
+        person->welcomed_ms = welcome_sent_ms(item->value, slice_str(person->address));
     if (slice_is(item->key, USER_SILENCE)) person->silent_ms = time_ms;
     if (slice_is(item->key, USER_SEEN)) seen_ms = slice_integer(item->value);
     /* Check the devices too: a user who has never gone offline has no USER_SEEN. */
@@ -74,6 +79,9 @@ int people_read(struct task *task, struct person_view *people, unsigned count)
         struct slice rows = buf_bytes(&queries[i].rows);
         if (errs[i] == 0) people[i / EACH].known = true;
         if (errs[i] != 0 && errs[i] != ERR_NO_STREAM) err = errs[i];
+        struct slice address = {0};
+        if (strcmp(PARTS[i % EACH].prefix, LOGIN_STREAMS) == 0) address = email_address(rows);
+        if (address.len > 0) people[i / EACH].address = mem_string(address);
         for (struct item_view item; next_item(&rows, &item);)
             apply_attribute(&people[i / EACH], &item);
     }
@@ -111,6 +119,7 @@ void people_free(struct person_view *people, unsigned count)
     for (unsigned i = 0; i < count; i++) {
         free(people[i].name);
         free(people[i].login);
+        free(people[i].address);
     }
 }
 

@@ -14,6 +14,7 @@ enum { PAGE_PEOPLE = 100 };
 struct person_view {
     char id[ID_BYTES_MAX + 1];
     char *name, *login; /* NULL if the user has none. */
+    char *address;      /* Their verified email address, or NULL. */
     /* The user's stream exists: they have logged in, or an operator changed them. */
     bool known;
     bool admin, guest, off;
@@ -21,6 +22,7 @@ struct person_view {
     bool sso;               /* The account is linked to the identity provider. */
     int64_t joined_ms;      /* When their account was created; 0 if they have none. */
     int64_t seen_ms;        /* When they were last online; 0 if never. */
+    int64_t welcomed_ms;    /* When a welcome email was sent to `address`; 0 if never. */
     int64_t silent_ms;      /* When the user's silence expires; 0 if they are not silenced. */
     int64_t guest_until_ms; /* When a guest's access ends; 0 if it does not. */
     /* When the access ends that the identity provider no longer renews; 0 if there is no such end.

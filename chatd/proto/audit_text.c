@@ -29,6 +29,7 @@ static const struct line {
     {"user.reset", "with the second factor",
      "created a link that resets the password and second factor of {on}"},
     {"user.reset", NULL, "created a password reset link for {on}"},
+    {"user.welcome", NULL, "sent a welcome email to {on}"},
     {"login", NULL, "logged in {how}"},
     {"keys.secret", NULL, "changed the recovery key or a passkey of their encrypted chats"},
     {"keys.identity", NULL, "replaced their encryption identity"},

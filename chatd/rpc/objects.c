@@ -384,6 +384,8 @@ static const struct op_object OBJECTS[] = {
             MAYBE("oidc", "bool", "the account is linked to single sign-on"),
             MAYBE("joined", "time", "when their Parley account was created, if they have one"),
             MAYBE("seen", "time", "when they were last online, accurate to a day"),
+            MAYBE("no_address", "bool", "their account has no verified email address"),
+            MAYBE("welcomed", "time", "when a welcome email was last sent to their address"),
             MAYBE("silent", "time", "until when they are silenced"))},
     {"condition", "A problem that puts the cluster's data at risk.",
      FIELDS(ALWAYS("name", "string", "its name in the monitoring guide, such as `backup_old`"),

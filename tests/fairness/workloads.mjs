@@ -556,6 +556,7 @@ const ADMINISTRATION = {
     'report.close': repeated('report.close', { id: 1e9 }, { ...admin, expect: 'GONE' }),
     'user.silence': repeated('user.silence', (f) => ({ user: f.unique(), until: FAR }), admin),
     'user.reset': onAnotherAccount('user.reset'),
+    'user.welcome': onAnotherAccount('user.welcome'),
     'bot.add': repeated('bot.add', () => ({ name: words(128) }), admin),
     'bot.remove': {
         ...admin,

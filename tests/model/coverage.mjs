@@ -52,6 +52,7 @@ const PREPARATIONS = {
     'webhook.add': ['make a group admin an administrator'],
     'command.add': ['make a group admin an administrator'],
     'user.activate': ['user.deactivate'],
+    'user.welcome': ['invite.new', 'join'],
     'user.erase': ['user.deactivate'],
 };
 

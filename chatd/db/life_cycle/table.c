@@ -1,6 +1,7 @@
 /* chatd/db/life_cycle/table.c -- a row for every stream and key; see life_cycle.h.
  *
  * The columns are: keys, owner, deletion, export, erasure, hold, restore. */
+#include "chatd/accounts/welcome_sent.h"
 #include "chatd/db/followed.h"
 #include "chatd/db/life_cycle/life_cycle.h"
 #include "chatd/db/tombstone.h"
@@ -169,7 +170,8 @@ static const struct life_cycle USER_ROWS[] = {
     {KEYS(USER_UNREAD, USER_DIGEST_SENT),
      PERSONAL(PERMANENT, INTERNAL, ON_RESTORE("pending digests are canceled"))},
     {KEYS(STREAM_RECORDS, USER_DEVICES, USER_PASSKEYS, USER_TRIES, USER_MANAGED_PROFILE,
-          USER_MANAGED_PASSWORD, USER_HOOK_MENTIONS, USER_SAVED, USER_TIMERS, USER_DRAFTS),
+          USER_MANAGED_PASSWORD, USER_HOOK_MENTIONS, USER_SAVED, USER_TIMERS, USER_DRAFTS,
+          USER_WELCOMED),
      PERSONAL(PERMANENT, INTERNAL, AS_BACKED_UP)},
     {0},
 };

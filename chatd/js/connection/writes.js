@@ -19,8 +19,8 @@ export const IDENTIFIED = new Set(
     org.set push.add push.drop push.set push.test report report.close report.delete retention.set
     saved.set stream.append stream.commit stream.delete stream.reset stream.retention timer.cancel
     timer.remind timer.send timer.set user.activate user.deactivate user.erase user.login
-    user.logout user.reset user.role user.silence usergroup.delete usergroup.link usergroup.set
-    usergroup.unlink webhook.add`.split(/\s+/),
+    user.logout user.reset user.role user.silence user.welcome usergroup.delete usergroup.link
+    usergroup.set usergroup.unlink webhook.add`.split(/\s+/),
 );
 
 /** The server keeps no record of these refusals of `send` and `stream.append`, and their causes can end. */

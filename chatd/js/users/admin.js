@@ -16,6 +16,8 @@ const EMPTY_PAGES_MAX = 100; // The server examines 1,000 users for each.
  * @property {boolean} [ldap] - the account is linked to the company directory
  * @property {number} [joined]
  * @property {number} [seen]
+ * @property {boolean} [no_address] - the account has no verified email address
+ * @property {number} [welcomed] - when a welcome email was sent to its address
  * @property {number} [silent] - until when the user is silenced
  */
 
@@ -56,7 +58,8 @@ export class Admin {
     }
 
     /**
-     * @param {Search & {filter?: string, no_factor?: boolean}} [search] - filter: all, admins, guests or deactivated
+     * @param {Search & {filter?: string, no_factor?: boolean}} [search] - filter: all, admins, guests,
+     *     deactivated, never_logged_in or no_address
      * @returns {Promise<{users: Account[], next?: string}>}
      */
     async users(search = {}) {

@@ -76,6 +76,7 @@ const WORDS = new Map([
                       { on },
                   ),
     ],
+    ['user.welcome', ({ on }) => t('Sent a welcome email to {on}', { on })],
     ['user.login', ({ on }) => t('Changed the login of {on}', { on })],
     [
         'user.logout',

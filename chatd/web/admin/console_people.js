@@ -4,12 +4,13 @@ import { confirmDeactivation } from './console_deactivate.js';
 import { eraseDialog } from './console_erase.js';
 import { loginDialog, logOutDialog } from './console_identity.js';
 import { accessEnd, endDateField, endTime, form, showDialog } from './console_kit.js';
-import { chooseDialog, dateAndTime, emptyState, glyph } from './console_kit.js';
+import { busy, chooseDialog, dateAndTime, emptyState, glyph } from './console_kit.js';
 import { html, inviteDialog, mayReset, nothing, portrait, resetDialog } from './console_kit.js';
 import { labeledName, repeat, showMenu, silenceMenu, t, toast } from './console_kit.js';
 import { attempt, List, named, rowMenu, select } from './console_parts.js';
 import { Selection } from './console_selection.js';
 import { Totals } from './console_totals.js';
+import { welcomeAction, welcomeEveryone, welcomeNote, welcomeUsers } from './console_welcome.js';
 
 /** @import { Account } from '../../js/users/admin.js' */
 /** @import { App } from '../app/app.js' */
@@ -99,6 +100,7 @@ function actionsFor(people, user) {
         role('member', t('Make member')),
         role('guest', t('Make guest')),
         user.rank === 'guest' && { label: t('Set end date'), act: () => endDateDialog(app, user) },
+        welcomeAction(app, user),
         mayReset(client, user.u) && {
             label: t('Reset password'),
             act: () => resetDialog(client, user.u),
@@ -134,6 +136,10 @@ function actionsForSelection(people) {
     return [
         action(t('Make member'), (user) => setRole(people, user, 'member')),
         action(t('Make guest'), (user) => setRole(people, user, 'guest')),
+        {
+            label: t('Send welcome email'),
+            act: attempt(app, () => welcomeUsers(app, selection, users)),
+        },
         { label: t('Log out everywhere'), act: logOut },
         action(t('Reactivate'), (user) => setActive(people, user, true)),
         {
@@ -167,6 +173,7 @@ function row(people, user) {
                         ${named(name, user.ldap && 'LDAP', user.oidc && t('Single sign-on'), active ? user.unconfirmed && t('Access ended') : t('Deactivated'), silent !== undefined && t('Muted'))}
                     </div>
                     <bdi class="quiet-text">${login}</bdi>
+                    <div class="quiet-text">${welcomeNote(user)}</div>
                 </div>
             </div>
         </td>
@@ -208,7 +215,12 @@ const table = (people, users) =>
         </tbody>
     </table>`;
 
-const CLEARED = { silent: undefined, guest_until: undefined }; // A response omits these fields.
+const CLEARED = {
+    silent: undefined,
+    guest_until: undefined,
+    welcomed: undefined,
+    no_address: undefined,
+}; // A response omits these fields.
 
 /** @param {App} app @returns {import('./console_parts.js').Screen} */
 export function peopleScreen(app) {
@@ -239,6 +251,8 @@ export function peopleScreen(app) {
         admins: t('Administrators'),
         guests: t('Guests'),
         deactivated: t('Deactivated'),
+        never_logged_in: t('Never logged in'),
+        no_address: t('Never logged in, no email address'),
     });
     /** @param {string} value */
     const choose = (value) => {
@@ -252,6 +266,14 @@ export function peopleScreen(app) {
                 ${select(t('Filter'), filters, filter, choose)}
                 <button type="button" class="secondary" @click=${() => inviteDialog(client)}>
                     ${glyph('invite')} ${t('Invite people')}
+                </button>
+                <button
+                    type="button"
+                    class="secondary"
+                    ?disabled=${selection.running}
+                    @click=${(/** @type {Event} */ event) => busy(event.currentTarget, () => welcomeEveryone(app, selection))}
+                >
+                    ${t('Send welcome emails')}
                 </button>
             </div>
             ${totals.render()}

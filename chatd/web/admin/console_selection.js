@@ -8,6 +8,7 @@ import { html, live, nothing, t, tn, toast, whyNot } from './console_kit.js';
 
 const NAMES_MAX = 3;
 const REFUSED = [403, 422]; // Any other error would hit the remaining people too.
+const TRIES_MAX = 5;
 
 export class Selection {
     /** By id. They stay selected across searches. @type {Map<string, Account>} */
@@ -15,6 +16,8 @@ export class Selection {
     running = false;
     #stopped = false;
     #failure = '';
+    /** Ends a wait early. @type {(value?: unknown) => void} */
+    #wake = () => {};
 
     /** @param {() => void} changed - redraws the view */
     constructor(changed) {
@@ -54,6 +57,22 @@ export class Selection {
         /></label>`;
     }
 
+    /** Waits and tries again while the server asks to slow down. @param {() => Promise<unknown>} work */
+    async #paced(work) {
+        for (let tries = 1; ; tries++) {
+            try {
+                return await work();
+            } catch (/** @type {any} */ error) {
+                if (error.t !== 'RATE' || tries === TRIES_MAX) throw error;
+                await new Promise((resolve) => {
+                    this.#wake = resolve;
+                    setTimeout(resolve, error.after_ms ?? 0);
+                });
+                if (this.#stopped) throw error;
+            }
+        }
+    }
+
     /** Those for whom it fails stay selected. @param {Account[]} users @param {(user: Account) => Promise<unknown>} work */
     async run(users, work) {
         this.running = true;
@@ -63,7 +82,7 @@ export class Selection {
             if (this.#stopped) break;
             this.changed();
             try {
-                await work(user);
+                await this.#paced(() => work(user));
                 this.users.delete(user.u);
             } catch (error) {
                 this.#failure = `${user.name ?? user.u}: ${whyNot(error)}`;
@@ -81,6 +100,7 @@ export class Selection {
     render(showActions) {
         if (this.users.size === 0) return nothing;
         const cancel = () => {
+            this.#wake();
             if (this.running) this.#stopped = true;
             else this.set([...this.users.values()], false);
         };

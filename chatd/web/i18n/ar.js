@@ -6,6 +6,9 @@ export default {
     '(edited)': '(معدّلة)',
     '/{name} is not a command in this chat.': 'لا يوجد أمر /{name} في هذه المحادثة.',
     '6-digit code': 'رمز من 6 أرقام',
+    'No email address': 'بلا بريد إلكتروني',
+    'No future time was found in your text. Choose it here.':
+        'لم يُعثر في نصك على وقت قادم. اختره هنا.',
     '[no text]': '[بلا نص]',
     'A bot reads and sends messages through the API.': 'يقرأ البوت الرسائل ويرسلها عبر واجهة API.',
     'a message by {who} in {chat}': 'رسالة من {who} في {chat}',
@@ -61,6 +64,7 @@ export default {
     'Added {on} to the cluster': 'أضاف {on} إلى العنقود',
     'Added {time}': 'تاريخ الإضافة: {time}',
     'Added to your draft. Finish editing to see it.': 'أُضيف إلى مسودتك. أنهِ التعديل لتراه.',
+    'Address not confirmed': 'العنوان غير مؤكَّد',
     'Admin': 'الإدارة',
     'admin': 'مشرف',
     'Admin console': 'لوحة الإدارة',
@@ -72,6 +76,7 @@ export default {
     'Allow mentions such as @channel': 'السماح بالإشارات مثل @channel',
     'Allow posting': 'السماح بالنشر',
     'Allowed users to see everyone': 'سمح للمستخدمين برؤية الجميع',
+    'Already emailed': 'سبقت مراسلتهم',
     'Also remove the password and passkeys': 'إزالة كلمة المرور ومفاتيح المرور أيضًا',
     'Also reset two-factor authentication': 'إعادة تعيين المصادقة الثنائية أيضًا',
     'Also revoke all invitation links': 'إلغاء جميع روابط الدعوة أيضًا',
@@ -197,6 +202,8 @@ export default {
     'Moved all partitions off {on}': 'نقل كل الأقسام من {on}',
     'Moved cold history back to the servers': 'أعاد السجل البارد إلى الخوادم',
     'Moved partitions back onto {on}': 'أعاد الأقسام إلى {on}',
+    'Never logged in': 'لم يسجّلوا الدخول قط',
+    'Never logged in, no email address': 'لم يسجّلوا الدخول قط، بلا بريد إلكتروني',
     'New reminder': 'تذكير جديد',
     'Next scheduled message: {time}': 'الرسالة المجدولة التالية: {time}',
     'no answer': 'لا يوجد رد',
@@ -243,6 +250,14 @@ export default {
     'Send a test notification': 'إرسال إشعار تجريبي',
     'Send again': 'إرسال مرة أخرى',
     'Send as a message': 'إرسال كرسالة',
+    'Send {n} emails': {
+        zero: 'إرسال {n} رسالة',
+        one: 'إرسال رسالة واحدة',
+        two: 'إرسال رسالتين',
+        few: 'إرسال {n} رسائل',
+        many: 'إرسال {n} رسالة',
+        other: 'إرسال {n} رسالة',
+    },
     'Send now': 'إرسال الآن',
     'Set a reminder from a message\u2019s menu.': 'اضبط تذكيرًا من قائمة الرسالة.',
     'Set end date': 'تحديد تاريخ الانتهاء',
@@ -255,6 +270,8 @@ export default {
     'Status ends': 'انتهاء الحالة',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'أصبحت المحادثة مشفّرة. انسخ النص وأرسله بنفسك.',
+    'The email says where the chat is and how to log in. Keep this tab open until all are sent.':
+        'توضّح الرسالة عنوان المحادثة وطريقة تسجيل الدخول. أبقِ علامة التبويب هذه مفتوحة حتى تُرسل كل الرسائل.',
     'The invitation link that they joined with and any links that they created will be revoked.':
         'سيُلغى رابط الدعوة الذي انضم به وكل الروابط التي أنشأها.',
     'The QR code has expired.': 'انتهت صلاحية رمز QR.',
@@ -425,6 +442,7 @@ export default {
         'اختر كلمة مرور جديدة. سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى وإزالة مفاتيح المرور وتطبيق المصادقة.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'اختر كلمة مرور جديدة. سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى وإزالة مفاتيح المرور.',
+    'Choose a time': 'اختر وقتًا',
     'Choose a username and password for your next login.':
         'اختر اسم مستخدم وكلمة مرور لتسجيل الدخول في المرة القادمة.',
     'Choose a username, or use your email address': 'اختر اسم مستخدم أو استخدم بريدك الإلكتروني',
@@ -433,8 +451,6 @@ export default {
     'Choose at most {n} people, or create a channel.':
         'اختر من الأشخاص ما لا يزيد على {n}، أو أنشئ قناة.',
     'Choose one person for a direct message.': 'اختر شخصًا واحدًا للرسالة المباشرة.',
-    'Choose the time here. It is not read from your note.':
-        'اختر الوقت هنا، فهو لا يُقرأ من ملاحظتك.',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'اختر «مسح رمز QR» على أحد الجهازين ووجّهه نحو الآخر، أو قارن الرموز التعبيرية.',
     'Close': 'إغلاق',
@@ -1440,6 +1456,7 @@ export default {
     'Request URL': 'عنوان URL للطلب',
     'Required for administrators': 'إلزامية للمسؤولين',
     'Required for everyone': 'إلزامية للجميع',
+    'Resend welcome email': 'إعادة إرسال رسالة الترحيب',
     'Reset encryption': 'إعادة تعيين التشفير',
     'Reset password': 'إعادة تعيين كلمة المرور',
     'Reset password for {who}': 'إعادة تعيين كلمة مرور {who}',
@@ -1519,11 +1536,14 @@ export default {
     'Send reset link': 'إرسال رابط إعادة التعيين',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'أرسل هذا الرابط إلى زملائك للانضمام به. الحد الأقصى لعدد الأشخاص: {uses}. مدة الصلاحية بالأيام: {days}.',
+    'Send welcome email': 'إرسال رسالة الترحيب',
+    'Send welcome emails': 'إرسال رسائل الترحيب',
     'Sender and message': 'المرسل والرسالة',
     'Sender only': 'المرسل فقط',
     'Sending': 'جارٍ الإرسال',
     'Sending failed': 'فشل الإرسال',
     'Sent': 'أُرسلت',
+    'Sent a welcome email to {on}': 'أرسل رسالة ترحيب إلى {on}',
     'Sent before the sender reset their encryption': 'أُرسلت قبل أن يعيد المرسل تعيين التشفير',
     '{sent} of {size}': '{sent} من {size}',
     'Set a password to log in elsewhere': 'عيّن كلمة مرور لتسجيل الدخول من مكان آخر',
@@ -1676,6 +1696,7 @@ export default {
     'There are more results. Add words to narrow your search.':
         'توجد نتائج أخرى. أضف كلمات لتضييق البحث.',
     'There are no messages on or after this date.': 'لا توجد رسائل في هذا التاريخ أو بعده.',
+    'There is nobody left to email.': 'لم يبقَ أحد لمراسلته.',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'مساحة التخزين في المتصفح لا تكفي لهذه الملفات. اترك هذه الصفحة مفتوحة حتى تُرسل.',
     'There is not enough browser storage to save this message until it is sent.':
@@ -1800,6 +1821,8 @@ export default {
         'سُحب هذا الطلب أو تم الرد عليه من علامة تبويب أخرى أو جهاز آخر.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'تُحفظ الرسائل في ملف نصي غير مشفّر. لا يتضمن المرفقات.',
+    'This server cannot send email. Ask its operator to set up email first.':
+        'لا يستطيع هذا الخادم إرسال البريد الإلكتروني. اطلب من مشغّله إعداد البريد أولًا.',
     'This user group was deleted, or you cannot see it.':
         'حُذفت مجموعة المستخدمين هذه، أو لا يمكنك رؤيتها.',
     'This will log you out of other browsers.': 'سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى.',
@@ -1954,6 +1977,7 @@ export default {
     'Webhooks': 'خطافات الويب',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'لا يمكن أن تكون خطافات الويب والبوتات التي لا تدعم التشفير في محادثة مشفّرة: {names}.',
+    'Welcome email sent {date}': 'أُرسلت رسالة الترحيب في {date}',
     'Welcome to Parley': 'مرحبًا بك في Parley',
     'What may appear on a lock screen.': 'ما يمكن أن يظهر على شاشة القفل.',
     'When': 'الموعد',

@@ -6,6 +6,9 @@ export default {
     '(edited)': '(bearbeitet)',
     '/{name} is not a command in this chat.': '/{name} ist in diesem Chat kein Befehl.',
     '6-digit code': '6-stelliger Code',
+    'No email address': 'Keine E-Mail-Adresse',
+    'No future time was found in your text. Choose it here.':
+        'In deinem Text wurde kein künftiger Zeitpunkt gefunden. Wähle ihn hier.',
     '[no text]': '[kein Text]',
     'A bot reads and sends messages through the API.':
         'Ein Bot liest und sendet Nachrichten über die API.',
@@ -65,6 +68,7 @@ export default {
     'Added {time}': 'Hinzugefügt: {time}',
     'Added to your draft. Finish editing to see it.':
         'Zu deinem Entwurf hinzugefügt. Beende die Bearbeitung, um ihn zu sehen.',
+    'Address not confirmed': 'Adresse nicht bestätigt',
     'Admin': 'Admin',
     'admin': 'Admin',
     'Admin console': 'Admin-Konsole',
@@ -76,6 +80,7 @@ export default {
     'Allow mentions such as @channel': 'Erwähnungen wie @channel erlauben',
     'Allow posting': 'Posten erlauben',
     'Allowed users to see everyone': 'Hat festgelegt, dass Benutzer alle Personen sehen',
+    'Already emailed': 'Bereits angeschrieben',
     'Also remove the password and passkeys': 'Auch Passwort und Passkeys entfernen',
     'Also reset two-factor authentication': 'Auch die Zwei-Faktor-Authentifizierung zurücksetzen',
     'Also revoke all invitation links': 'Auch alle Einladungslinks widerrufen',
@@ -204,6 +209,8 @@ export default {
     'Moved cold history back to the servers':
         'Hat den ausgelagerten Verlauf auf die Server zurückgeholt',
     'Moved partitions back onto {on}': 'Hat Partitionen zurück auf {on} verschoben',
+    'Never logged in': 'Noch nie angemeldet',
+    'Never logged in, no email address': 'Noch nie angemeldet, ohne E-Mail-Adresse',
     'New reminder': 'Neue Erinnerung',
     'Next scheduled message: {time}': 'Nächste geplante Nachricht: {time}',
     'no answer': 'keine Antwort',
@@ -251,6 +258,7 @@ export default {
     'Send a test notification': 'Testbenachrichtigung senden',
     'Send again': 'Erneut senden',
     'Send as a message': 'Als Nachricht senden',
+    'Send {n} emails': { one: '{n} E-Mail senden', other: '{n} E-Mails senden' },
     'Send now': 'Jetzt senden',
     'Set a reminder from a message\u2019s menu.':
         'Erstelle eine Erinnerung über das Menü einer Nachricht.',
@@ -265,6 +273,8 @@ export default {
     'Status ends': 'Status endet',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'Der Chat ist jetzt verschlüsselt. Kopiere den Text und sende ihn selbst.',
+    'The email says where the chat is and how to log in. Keep this tab open until all are sent.':
+        'Die E-Mail erklärt, wo der Chat ist und wie man sich anmeldet. Lass diesen Tab offen, bis alle gesendet sind.',
     'The invitation link that they joined with and any links that they created will be revoked.':
         'Der beim Beitritt verwendete Einladungslink und alle selbst erstellten Links werden widerrufen.',
     'The QR code has expired.': 'Der QR-Code ist abgelaufen.',
@@ -449,6 +459,7 @@ export default {
         'Wähle ein neues Passwort. Dadurch wirst du in anderen Browsern abgemeldet, und deine Passkeys und deine Authentifizierungs-App werden entfernt.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Wähle ein neues Passwort. Dadurch wirst du in anderen Browsern abgemeldet, und deine Passkeys werden entfernt.',
+    'Choose a time': 'Zeitpunkt wählen',
     'Choose a username and password for your next login.':
         'Wähle einen Benutzernamen und ein Passwort für deine nächste Anmeldung.',
     'Choose a username, or use your email address':
@@ -459,8 +470,6 @@ export default {
     'Choose at most {n} people, or create a channel.':
         'Wähle höchstens {n} Personen oder erstelle einen Channel.',
     'Choose one person for a direct message.': 'Wähle für eine Direktnachricht eine Person aus.',
-    'Choose the time here. It is not read from your note.':
-        'Wähle die Zeit hier. Sie wird nicht aus deiner Notiz gelesen.',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'Wähle auf einem Gerät „QR-Code scannen“ und richte es auf das andere, oder vergleiche Emojis.',
     'Close': 'Schließen',
@@ -1359,6 +1368,7 @@ export default {
     'Request URL': 'Anfrage-URL',
     'Required for administrators': 'Erforderlich für Administratoren',
     'Required for everyone': 'Erforderlich für alle',
+    'Resend welcome email': 'Willkommens-E-Mail erneut senden',
     'Reset encryption': 'Verschlüsselung zurücksetzen',
     'Reset password': 'Passwort zurücksetzen',
     'Reset password for {who}': 'Passwort für {who} zurücksetzen',
@@ -1440,11 +1450,14 @@ export default {
     'Send reset link': 'Link zum Zurücksetzen senden',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'Sende diesen Link an dein Team. Bis zu {uses} Personen können in den nächsten {days} Tagen damit beitreten.',
+    'Send welcome email': 'Willkommens-E-Mail senden',
+    'Send welcome emails': 'Willkommens-E-Mails senden',
     'Sender and message': 'Absender und Nachricht',
     'Sender only': 'Nur Absender',
     'Sending': 'Wird gesendet',
     'Sending failed': 'Senden fehlgeschlagen',
     'Sent': 'Gesendet',
+    'Sent a welcome email to {on}': 'Willkommens-E-Mail an {on} gesendet',
     'Sent before the sender reset their encryption':
         'Gesendet, bevor der Absender die Verschlüsselung zurückgesetzt hat',
     '{sent} of {size}': '{sent} von {size}',
@@ -1605,6 +1618,7 @@ export default {
         'Es gibt weitere Ergebnisse. Grenze die Suche mit mehr Wörtern ein.',
     'There are no messages on or after this date.':
         'An oder nach diesem Datum gibt es keine Nachrichten.',
+    'There is nobody left to email.': 'Es ist niemand mehr anzuschreiben.',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'Der Browserspeicher reicht für diese Dateien nicht aus. Lass diese Seite geöffnet, bis sie gesendet sind.',
     'There is not enough browser storage to save this message until it is sent.':
@@ -1734,6 +1748,8 @@ export default {
         'Diese Anfrage wurde zurückgezogen oder in einem anderen Tab oder auf einem anderen Gerät beantwortet.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'Die Nachrichten werden als unverschlüsselte Textdatei gespeichert. Anhänge sind nicht enthalten.',
+    'This server cannot send email. Ask its operator to set up email first.':
+        'Dieser Server kann keine E-Mails senden. Bitte den Betreiber, zuerst E-Mail einzurichten.',
     'This user group was deleted, or you cannot see it.':
         'Diese Benutzergruppe wurde gelöscht oder ist für dich nicht sichtbar.',
     'This will log you out of other browsers.': 'Dadurch wirst du in anderen Browsern abgemeldet.',
@@ -1885,6 +1901,7 @@ export default {
     'Webhooks': 'Webhooks',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Webhooks und Bots ohne Verschlüsselung können nicht in einem verschlüsselten Chat sein: {names}.',
+    'Welcome email sent {date}': 'Willkommens-E-Mail gesendet: {date}',
     'Welcome to Parley': 'Willkommen bei Parley',
     'What may appear on a lock screen.': 'Was auf dem Sperrbildschirm erscheinen darf.',
     'When': 'Wann',

@@ -6,6 +6,9 @@ export default {
     '(edited)': '(editado)',
     '/{name} is not a command in this chat.': '/{name} no es un comando en este chat.',
     '6-digit code': 'Código de 6 dígitos',
+    'No email address': 'Sin dirección de correo',
+    'No future time was found in your text. Choose it here.':
+        'No se encontró una hora futura en tu texto. Elígela aquí.',
     '[no text]': '[sin texto]',
     'A bot reads and sends messages through the API.':
         'Un bot lee y envía mensajes a través de la API.',
@@ -63,6 +66,7 @@ export default {
     'Added {time}': 'Añadida: {time}',
     'Added to your draft. Finish editing to see it.':
         'Se añadió a tu borrador. Termina de editar para verlo.',
+    'Address not confirmed': 'Dirección sin confirmar',
     'Admin': 'Admin.',
     'admin': 'administrador',
     'Admin console': 'Consola de administración',
@@ -74,6 +78,7 @@ export default {
     'Allow mentions such as @channel': 'Permitir menciones como @channel',
     'Allow posting': 'Permitir publicar',
     'Allowed users to see everyone': 'Permitió que los usuarios vean a todo el mundo',
+    'Already emailed': 'Correo ya enviado',
     'Also remove the password and passkeys': 'Quitar también la contraseña y las llaves de acceso',
     'Also reset two-factor authentication': 'Restablecer también la autenticación de dos factores',
     'Also revoke all invitation links': 'Revocar también todos los enlaces de invitación',
@@ -201,6 +206,8 @@ export default {
     'Moved all partitions off {on}': 'Retiró todas las particiones de {on}',
     'Moved cold history back to the servers': 'Devolvió el historial en frío a los servidores',
     'Moved partitions back onto {on}': 'Devolvió particiones a {on}',
+    'Never logged in': 'Nunca han iniciado sesión',
+    'Never logged in, no email address': 'Nunca han iniciado sesión, sin correo',
     'New reminder': 'Nuevo recordatorio',
     'Next scheduled message: {time}': 'Próximo mensaje programado: {time}',
     'no answer': 'sin respuesta',
@@ -247,6 +254,7 @@ export default {
     'Send a test notification': 'Enviar una notificación de prueba',
     'Send again': 'Enviar de nuevo',
     'Send as a message': 'Enviar como mensaje',
+    'Send {n} emails': { one: 'Enviar {n} correo', other: 'Enviar {n} correos' },
     'Send now': 'Enviar ahora',
     'Set a reminder from a message\u2019s menu.':
         'Crea un recordatorio desde el menú de un mensaje.',
@@ -260,6 +268,8 @@ export default {
     'Status ends': 'Fin del estado',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'El chat ahora está cifrado. Copia el texto y envíalo tú.',
+    'The email says where the chat is and how to log in. Keep this tab open until all are sent.':
+        'El correo indica dónde está el chat y cómo iniciar sesión. Mantén esta pestaña abierta hasta que se envíen todos.',
     'The invitation link that they joined with and any links that they created will be revoked.':
         'Se revocarán el enlace de invitación con el que se unió y los enlaces que haya creado.',
     'The QR code has expired.': 'El código QR ha caducado.',
@@ -440,6 +450,7 @@ export default {
         'Elige una contraseña nueva. Se cerrará la sesión en los demás navegadores y se quitarán tus llaves de acceso y tu aplicación de autenticación.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Elige una contraseña nueva. Se cerrará la sesión en los demás navegadores y se quitarán tus llaves de acceso.',
+    'Choose a time': 'Elige una hora',
     'Choose a username and password for your next login.':
         'Elige un nombre de usuario y una contraseña para tu próximo inicio de sesión.',
     'Choose a username, or use your email address':
@@ -449,8 +460,6 @@ export default {
     'Choose at most {n} people, or create a channel.':
         'Elige como máximo {n} personas o crea un canal.',
     'Choose one person for a direct message.': 'Elige a una persona para un mensaje directo.',
-    'Choose the time here. It is not read from your note.':
-        'Elige la hora aquí. No se toma de tu nota.',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'Elige «Escanear código QR» en un dispositivo y apunta al otro, o compara emojis.',
     'Close': 'Cerrar',
@@ -1342,6 +1351,7 @@ export default {
     'Request URL': 'URL de solicitud',
     'Required for administrators': 'Obligatoria para administradores',
     'Required for everyone': 'Obligatoria para todos',
+    'Resend welcome email': 'Reenviar correo de bienvenida',
     'Reset encryption': 'Restablecer el cifrado',
     'Reset password': 'Restablecer contraseña',
     'Reset password for {who}': 'Restablecer la contraseña de {who}',
@@ -1423,11 +1433,14 @@ export default {
     'Send reset link': 'Enviar enlace de restablecimiento',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'Envía este enlace a tus compañeros. Hasta {uses} personas pueden unirse con él en los próximos {days} días.',
+    'Send welcome email': 'Enviar correo de bienvenida',
+    'Send welcome emails': 'Enviar correos de bienvenida',
     'Sender and message': 'Remitente y mensaje',
     'Sender only': 'Solo el remitente',
     'Sending': 'Enviando',
     'Sending failed': 'Error al enviar',
     'Sent': 'Enviado',
+    'Sent a welcome email to {on}': 'Envió un correo de bienvenida a {on}',
     'Sent before the sender reset their encryption':
         'Enviado antes de que el remitente restableciera su cifrado',
     '{sent} of {size}': '{sent} de {size}',
@@ -1585,6 +1598,7 @@ export default {
     'There are more results. Add words to narrow your search.':
         'Hay más resultados. Añade palabras para acotar la búsqueda.',
     'There are no messages on or after this date.': 'No hay mensajes en esta fecha ni después.',
+    'There is nobody left to email.': 'No queda nadie a quien escribir.',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'El navegador no tiene espacio suficiente para estos archivos. Deja esta página abierta hasta que se envíen.',
     'There is not enough browser storage to save this message until it is sent.':
@@ -1710,6 +1724,8 @@ export default {
         'Esta solicitud se retiró, o se respondió en otra pestaña o en otro dispositivo.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'Los mensajes se guardan en un archivo de texto sin cifrar. No se incluyen los adjuntos.',
+    'This server cannot send email. Ask its operator to set up email first.':
+        'Este servidor no puede enviar correo. Pide a su operador que lo configure primero.',
     'This user group was deleted, or you cannot see it.':
         'Este grupo de usuarios se eliminó o no puedes verlo.',
     'This will log you out of other browsers.': 'Se cerrará la sesión en los demás navegadores.',
@@ -1859,6 +1875,7 @@ export default {
     'Webhooks': 'Webhooks',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Los webhooks y los bots sin cifrado no pueden estar en un chat cifrado: {names}.',
+    'Welcome email sent {date}': 'Correo de bienvenida enviado: {date}',
     'Welcome to Parley': 'Te damos la bienvenida a Parley',
     'What may appear on a lock screen.': 'Lo que puede aparecer en la pantalla de bloqueo.',
     'When': 'Cuándo',

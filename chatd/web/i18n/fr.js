@@ -7,6 +7,9 @@ export default {
     '/{name} is not a command in this chat.':
         '/{name} n’est pas une commande dans cette conversation.',
     '6-digit code': 'Code à 6 chiffres',
+    'No email address': 'Aucune adresse e-mail',
+    'No future time was found in your text. Choose it here.':
+        'Aucune heure future n’a été trouvée dans votre texte. Choisissez-la ici.',
     '[no text]': '[aucun texte]',
     'A bot reads and sends messages through the API.':
         'Un bot lit et envoie des messages via l’API.',
@@ -64,6 +67,7 @@ export default {
     'Added {time}': 'Ajoutée\u00a0: {time}',
     'Added to your draft. Finish editing to see it.':
         'Ajouté à votre brouillon. Terminez la modification pour le voir.',
+    'Address not confirmed': 'Adresse non confirmée',
     'Admin': 'Admin',
     'admin': 'admin',
     'Admin console': 'Console d’administration',
@@ -75,6 +79,7 @@ export default {
     'Allow mentions such as @channel': 'Autoriser les mentions comme @channel',
     'Allow posting': 'Autoriser à publier',
     'Allowed users to see everyone': 'A autorisé les utilisateurs à voir tout le monde',
+    'Already emailed': 'E-mail déjà envoyé',
     'Also remove the password and passkeys': 'Retirer aussi le mot de passe et les clés d’accès',
     'Also reset two-factor authentication':
         'Réinitialiser aussi l’authentification à deux facteurs',
@@ -205,6 +210,8 @@ export default {
     'Moved all partitions off {on}': 'A retiré toutes les partitions de {on}',
     'Moved cold history back to the servers': 'A rapatrié l’historique froid sur les serveurs',
     'Moved partitions back onto {on}': 'A replacé des partitions sur {on}',
+    'Never logged in': 'Jamais connectés',
+    'Never logged in, no email address': 'Jamais connectés, sans adresse e-mail',
     'New reminder': 'Nouveau rappel',
     'Next scheduled message: {time}': 'Prochain message programmé\u00a0: {time}',
     'no answer': 'pas de réponse',
@@ -251,6 +258,7 @@ export default {
     'Send a test notification': 'Envoyer une notification de test',
     'Send again': 'Renvoyer',
     'Send as a message': 'Envoyer comme message',
+    'Send {n} emails': { one: 'Envoyer {n} e-mail', other: 'Envoyer {n} e-mails' },
     'Send now': 'Envoyer maintenant',
     'Set a reminder from a message\u2019s menu.': 'Créez un rappel depuis le menu d’un message.',
     'Set end date': 'Définir une date de fin',
@@ -263,6 +271,8 @@ export default {
     'Status ends': 'Fin du statut',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'La conversation est désormais chiffrée. Copiez le texte et envoyez-le vous-même.',
+    'The email says where the chat is and how to log in. Keep this tab open until all are sent.':
+        'L’e-mail indique où se trouve la messagerie et comment se connecter. Gardez cet onglet ouvert jusqu’à la fin de l’envoi.',
     'The invitation link that they joined with and any links that they created will be revoked.':
         'Le lien d’invitation utilisé à l’inscription et tous les liens créés par ce compte seront révoqués.',
     'The QR code has expired.': 'Le code QR a expiré.',
@@ -447,6 +457,7 @@ export default {
         'Choisissez un nouveau mot de passe. Les autres navigateurs seront déconnectés, et vos clés d’accès et votre application d’authentification seront supprimées.',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Choisissez un nouveau mot de passe. Les autres navigateurs seront déconnectés et vos clés d’accès seront supprimées.',
+    'Choose a time': 'Choisissez une heure',
     'Choose a username and password for your next login.':
         'Choisissez un nom d’utilisateur et un mot de passe pour votre prochaine connexion.',
     'Choose a username, or use your email address':
@@ -457,8 +468,6 @@ export default {
         'Choisissez au plus {n} personnes, ou créez un canal.',
     'Choose one person for a direct message.':
         'Choisissez une seule personne pour un message direct.',
-    'Choose the time here. It is not read from your note.':
-        'Choisissez l’heure ici. Elle n’est pas lue dans votre note.',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         'Choisissez «\u00a0Scanner le code QR\u00a0» sur un appareil et dirigez-le vers l’autre, ou comparez des émojis.',
     'Close': 'Fermer',
@@ -1372,6 +1381,7 @@ export default {
     'Request URL': 'URL de requête',
     'Required for administrators': 'Obligatoire pour les administrateurs',
     'Required for everyone': 'Obligatoire pour tous',
+    'Resend welcome email': 'Renvoyer l’e-mail de bienvenue',
     'Reset encryption': 'Réinitialiser le chiffrement',
     'Reset password': 'Réinitialiser le mot de passe',
     'Reset password for {who}': 'Réinitialiser le mot de passe de {who}',
@@ -1453,11 +1463,14 @@ export default {
     'Send reset link': 'Envoyer le lien de réinitialisation',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'Envoyez ce lien à vos collègues. Jusqu’à {uses} personnes peuvent l’utiliser dans les {days} prochains jours.',
+    'Send welcome email': 'Envoyer l’e-mail de bienvenue',
+    'Send welcome emails': 'Envoyer les e-mails de bienvenue',
     'Sender and message': 'Expéditeur et message',
     'Sender only': 'Expéditeur uniquement',
     'Sending': 'Envoi en cours',
     'Sending failed': 'Échec de l’envoi',
     'Sent': 'Envoyé',
+    'Sent a welcome email to {on}': 'A envoyé un e-mail de bienvenue à {on}',
     'Sent before the sender reset their encryption':
         'Envoyé avant que l’expéditeur ne réinitialise son chiffrement',
     '{sent} of {size}': '{sent} sur {size}',
@@ -1618,6 +1631,7 @@ export default {
         'Il y a d’autres résultats. Ajoutez des mots pour affiner la recherche.',
     'There are no messages on or after this date.':
         'Il n’y a aucun message à partir de cette date.',
+    'There is nobody left to email.': 'Il ne reste personne à qui écrire.',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'L’espace de stockage du navigateur est insuffisant pour ces fichiers. Laissez cette page ouverte jusqu’à leur envoi.',
     'There is not enough browser storage to save this message until it is sent.':
@@ -1746,6 +1760,8 @@ export default {
         'Cette demande a été retirée, ou traitée dans un autre onglet ou sur un autre appareil.',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'Les messages sont enregistrés dans un fichier texte non chiffré. Les pièces jointes ne sont pas incluses.',
+    'This server cannot send email. Ask its operator to set up email first.':
+        'Ce serveur ne peut pas envoyer d’e-mails. Demandez d’abord à son opérateur de configurer l’envoi.',
     'This user group was deleted, or you cannot see it.':
         'Ce groupe d’utilisateurs a été supprimé, ou vous ne pouvez pas le voir.',
     'This will log you out of other browsers.': 'Les autres navigateurs seront déconnectés.',
@@ -1897,6 +1913,7 @@ export default {
     'Webhooks': 'Webhooks',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Les webhooks et les bots sans chiffrement ne peuvent pas faire partie d’une conversation chiffrée\u00a0: {names}.',
+    'Welcome email sent {date}': 'E-mail de bienvenue envoyé le {date}',
     'Welcome to Parley': 'Bienvenue sur Parley',
     'What may appear on a lock screen.': 'Ce qui peut apparaître sur l’écran de verrouillage.',
     'When': 'Quand',

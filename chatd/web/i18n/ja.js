@@ -7,6 +7,9 @@ export default {
     '/{name} is not a command in this chat.':
         '/{name} はこのチャットで使えるコマンドではありません。',
     '6-digit code': '6桁のコード',
+    'No email address': 'メールアドレスなし',
+    'No future time was found in your text. Choose it here.':
+        '入力内容に今後の日時が見つかりませんでした。ここで選択してください。',
     '[no text]': '[テキストなし]',
     'A bot reads and sends messages through the API.':
         'ボットはAPIを通じてメッセージを読み取り、送信します。',
@@ -63,6 +66,7 @@ export default {
     'Added {time}': '追加日：{time}',
     'Added to your draft. Finish editing to see it.':
         '下書きに追加しました。編集を終えると表示されます。',
+    'Address not confirmed': 'アドレス未確認',
     'Admin': '管理',
     'admin': '管理者',
     'Admin console': '管理コンソール',
@@ -74,6 +78,7 @@ export default {
     'Allow mentions such as @channel': '@channel などのメンションを許可',
     'Allow posting': '投稿を許可',
     'Allowed users to see everyone': 'ユーザーに全員が表示されるようにしました',
+    'Already emailed': '送信済み',
     'Also remove the password and passkeys': 'パスワードとパスキーも削除',
     'Also reset two-factor authentication': '2要素認証もリセットする',
     'Also revoke all invitation links': 'すべての招待リンクも取り消す',
@@ -200,6 +205,8 @@ export default {
     'Moved all partitions off {on}': '{on}からすべてのパーティションを移動しました',
     'Moved cold history back to the servers': 'コールド履歴をサーバーに戻しました',
     'Moved partitions back onto {on}': '{on}にパーティションを戻しました',
+    'Never logged in': '未ログイン',
+    'Never logged in, no email address': '未ログイン（メールアドレスなし）',
     'New reminder': '新しいリマインダー',
     'Next scheduled message: {time}': '次の予約メッセージ：{time}',
     'no answer': '応答なし',
@@ -247,6 +254,7 @@ export default {
     'Send a test notification': 'テスト通知を送信',
     'Send again': '再送信',
     'Send as a message': 'メッセージとして送信',
+    'Send {n} emails': { other: '{n}通を送信' },
     'Send now': '今すぐ送信',
     'Set a reminder from a message\u2019s menu.':
         'メッセージのメニューからリマインダーを設定できます。',
@@ -260,6 +268,8 @@ export default {
     'Status ends': 'ステータスの終了',
     'The chat is encrypted now. Copy the text and send it yourself.':
         'チャットが暗号化されました。テキストをコピーして送信してください。',
+    'The email says where the chat is and how to log in. Keep this tab open until all are sent.':
+        'メールにはチャットのURLとログイン方法が記載されます。すべて送信されるまで、このタブを開いたままにしてください。',
     'The invitation link that they joined with and any links that they created will be revoked.':
         '参加に使われた招待リンクと、本人が作成したリンクはすべて取り消されます。',
     'The QR code has expired.': 'QRコードの有効期限が切れました。',
@@ -439,6 +449,7 @@ export default {
         '新しいパスワードを設定してください。ほかのブラウザからはログアウトされ、パスキーと認証アプリは削除されます。',
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         '新しいパスワードを設定してください。ほかのブラウザからはログアウトされ、パスキーは削除されます。',
+    'Choose a time': '日時を選択してください',
     'Choose a username and password for your next login.':
         '次回のログインに使うユーザー名とパスワードを設定してください。',
     'Choose a username, or use your email address': 'ユーザー名を決めるか、メールアドレスを入力',
@@ -448,8 +459,6 @@ export default {
     'Choose at most {n} people, or create a channel.':
         '{n}人まで選択するか、チャンネルを作成してください。',
     'Choose one person for a direct message.': 'ダイレクトメッセージの相手を1人選択してください。',
-    'Choose the time here. It is not read from your note.':
-        '日時はここで選択してください。メモからは読み取られません。',
     'Choose “Scan QR code” on one device and point it at the other, or compare emoji.':
         '一方のデバイスで「QRコードをスキャン」を選んでもう一方に向けるか、絵文字を比較してください。',
     'Close': '閉じる',
@@ -1323,6 +1332,7 @@ export default {
     'Request URL': 'リクエストURL',
     'Required for administrators': '管理者は必須',
     'Required for everyone': '全員必須',
+    'Resend welcome email': 'ウェルカムメールを再送信',
     'Reset encryption': '暗号化をリセット',
     'Reset password': 'パスワードをリセット',
     'Reset password for {who}': '{who}さんのパスワードをリセット',
@@ -1404,11 +1414,14 @@ export default {
     'Send reset link': 'リセット用リンクを送信',
     'Send this link to your colleagues. Up to {uses} people can join with it in the next {days} days.':
         'このリンクを同僚に送ってください。{days}日以内に最大{uses}人が参加できます。',
+    'Send welcome email': 'ウェルカムメールを送信',
+    'Send welcome emails': 'ウェルカムメールを一括送信',
     'Sender and message': '送信者とメッセージ',
     'Sender only': '送信者のみ',
     'Sending': '送信中',
     'Sending failed': '送信に失敗しました',
     'Sent': '送信済み',
+    'Sent a welcome email to {on}': '{on}にウェルカムメールを送信しました',
     'Sent before the sender reset their encryption':
         '送信者が暗号化をリセットする前に送信されました',
     '{sent} of {size}': '{size}中{sent}',
@@ -1564,6 +1577,7 @@ export default {
     'There are more results. Add words to narrow your search.':
         'ほかにも結果があります。単語を追加して絞り込んでください。',
     'There are no messages on or after this date.': 'この日付以降のメッセージはありません。',
+    'There is nobody left to email.': '送信が必要な人はいません。',
     'There is not enough browser storage for these files. Keep this page open until they are sent.':
         'ブラウザの空き容量が足りないため、これらのファイルを保存できません。送信が終わるまでこのページを開いたままにしてください。',
     'There is not enough browser storage to save this message until it is sent.':
@@ -1687,6 +1701,8 @@ export default {
         'このリクエストは取り消されたか、別のタブまたはデバイスで応答されました。',
     'This saves the messages as a text file, which is not encrypted. Attachments are not included.':
         'メッセージを暗号化されていないテキストファイルとして保存します。添付ファイルは含まれません。',
+    'This server cannot send email. Ask its operator to set up email first.':
+        'このサーバーはメールを送信できません。先に運用者にメールの設定を依頼してください。',
     'This user group was deleted, or you cannot see it.':
         'このユーザーグループは削除されたか、表示する権限がありません。',
     'This will log you out of other browsers.': 'ほかのブラウザからはログアウトされます。',
@@ -1836,6 +1852,7 @@ export default {
     'Webhooks': 'Webhook',
     'Webhooks and bots without encryption cannot be in an encrypted chat: {names}.':
         'Webhookと暗号化に対応していないボットは暗号化チャットに参加できません：{names}',
+    'Welcome email sent {date}': 'ウェルカムメール送信日時：{date}',
     'Welcome to Parley': 'Parleyへようこそ',
     'What may appear on a lock screen.': 'ロック画面に表示される内容です。',
     'When': 'タイミング',

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "chatd/accounts/welcome_sent.h"
 #include "chatd/db/rows.h"
 #include "chatd/operations.h"
 #include "log/base/bytes.h"
@@ -902,6 +903,12 @@ static void hear_addresses(void)
     for (size_t i = 0; i < ARRAY_COUNT(sets); i++)
         put_attribute(&cluster, "u/alice", sets[i]);
     json_decref(ask_ok(&alice, "user.get", fill("{\"user\":\"alice\",\"email\":true}")));
+    struct buf sent = {0};
+    welcome_sent_encode(&sent, 1, sets[1].value);
+    put_attribute(&cluster, "u/alice",
+                  (struct txn_set){.key = slice_str(USER_WELCOMED), .value = buf_bytes(&sent)});
+    json_decref(ask_ok(&alice, "admin.users", json_object()));
+    buf_free(&sent);
 }
 
 static void expect_heard(const char *name, const struct field *field)

@@ -223,6 +223,18 @@ export default {
         },
     },
 
+    /* Anyone can sign up with an address, so an unconfirmed one never gets the email. */
+    'user.welcome': {
+        weight: 0.2,
+        async run(t, { user = t.choose.orgAdmin(), other }) {
+            other ??= t.choose.subject((each) => isAccount(each) && !each.confirmed);
+            if (!other) return;
+            const rules = needsOrgAdmin(user, refuse(422, other.erased, 'erased'));
+            const ok = await t.request(user, 'user.welcome', { user: other.id }, rules);
+            expect(ok?.result !== 'sent', 'a welcome email to an unconfirmed address', other.id);
+        },
+    },
+
     'parley user reset': {
         weight: 0.5,
         async run(t, { user = t.choose.subject((each) => isAccount(each) && each.active) }) {

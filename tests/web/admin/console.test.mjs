@@ -11,6 +11,7 @@ import { program } from '../../lib/environment.mjs';
 import { until } from '../../lib/until.mjs';
 import { Reader } from '../../robustness/reader.mjs';
 import { violationsIn } from '../lib/axe.mjs';
+import { Mailbox } from '../lib/mailbox.mjs';
 import { startBrowser } from '../lib/pages.mjs';
 
 const PEOPLE = 60; // More than one page.
@@ -411,4 +412,48 @@ test('a deactivated user is erased after typing their name', async () => {
     await press('Erase permanently', dialog());
     await row('Colleague 130').waitFor({ state: 'detached' });
     assert.equal(await boss.status('user.activate', { user: 'user30' }), 422);
+});
+
+test('everyone who has never logged in gets one welcome email, and stays listed', async (t) => {
+    const users = ['new1', 'new2', 'new3', 'new4'].map((username, at) => ({
+        type: 'user',
+        user: { username, email: at < 3 ? `${username}@example.org` : undefined },
+    }));
+    const lines = [{ type: 'version', version: 1 }, ...users].map((line) => JSON.stringify(line));
+    await cluster.parley('import', await cluster.file('export.jsonl', `${lines.join('\n')}\n`));
+    await openTab('People');
+    await page.getByRole('searchbox', { name: 'Search by name' }).fill('');
+    await choose('Filter', 'Never logged in');
+    await row('new4').getByText('No email address').waitFor();
+    await press('Send welcome emails');
+    await page.getByText('This server cannot send email').waitFor();
+    const [{ u: user }] = (await boss.ask('admin.users', { q: 'new1' })).users;
+    await assert.rejects(boss.ask('user.welcome', { user }), /does not send email/);
+
+    const onRcptTo = ({ address }, _, done) =>
+        done(address.startsWith('new2') && new Error('unknown'));
+    const mailbox = await Mailbox.open({ onRcptTo });
+    t.after(() => mailbox.close());
+    await cluster.stopFront(1);
+    const mail = ['--mail', `smtp://127.0.0.1:${mailbox.port}`, '--mail-from', 'chat@example.org'];
+    await cluster.startFront(1, ['--web', program('web'), ...mail]);
+    await page.reload();
+    await choose('Filter', 'Never logged in');
+    await row('new4').waitFor();
+    await press('Send welcome emails');
+    await press('Send 3 emails', dialog());
+    await page.getByText('Not changed: new2').waitFor();
+    await row('new3').getByText('Welcome email sent').waitFor();
+    await check('people-welcomed');
+    await press('Send welcome emails');
+    await dialog().getByRole('button', { name: 'Send 1 email' }).press('Escape');
+    await act('new3', 'Resend welcome email');
+    await until('the second email', () => mailbox.mails.length === 3);
+    assert.deepEqual(
+        mailbox.mails.map(({ to }) => to.slice(0, 4)),
+        ['new1', 'new3', 'new3'],
+    );
+    await choose('Filter', 'Never logged in, no email address');
+    await row('new1').waitFor({ state: 'detached' });
+    await row('new4').waitFor();
 });

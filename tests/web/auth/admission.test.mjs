@@ -19,6 +19,17 @@ const IMPORTED = ['ana', 'boss', 'cleo', 'dan', 'erin', 'fay', 'gone'].map(
 let cluster, mailbox, provider, settings;
 let claims = {}; // They replace the provider's usual ones.
 
+/** The mail server's error codes, by the sender's or the recipient's address. @type {Record<string, number>} */
+let refusals = {};
+
+function onRcptTo({ address }, _, done) {
+    done(
+        refusals[address] &&
+            Object.assign(new Error('not now'), { responseCode: refusals[address] }),
+    );
+}
+const onMailFrom = onRcptTo;
+
 async function configure(...more) {
     if (settings) await cluster.stopFront(1);
     settings = [
@@ -30,12 +41,15 @@ async function configure(...more) {
 }
 
 before(async () => {
-    [cluster, mailbox] = [await Cluster.start({ partitions: 2 }), await Mailbox.open()];
+    [cluster, mailbox] = [
+        await Cluster.start({ partitions: 2 }),
+        await Mailbox.open({ onMailFrom, onRcptTo }),
+    ];
     provider = await IdentityProvider.start([cluster.url(1), cluster.url(1)]);
     const usual = provider.claimsOf.bind(provider);
     provider.claimsOf = (id) => ({ ...usual(id), ...claims });
     await configure();
-    const users = [...IMPORTED, 'pat@partner.test'].map((email) => ({
+    const users = [...IMPORTED, 'pat@partner.test', 'wes@partner.test'].map((email) => ({
         type: 'user',
         user: { username: email.split('@')[0], email },
     }));
@@ -51,6 +65,9 @@ after(async () => {
 const json = async (...words) => JSON.parse(await cluster.parley(...words, '--json'));
 const idOf = async (login) => (await json('user', 'show', login)).user;
 const logged = (pattern) => until(`${pattern} in the log`, () => pattern.test(cluster.log));
+
+const welcome = async (user, again) =>
+    (await cluster.user('chief').ask('user.welcome', { user, again })).result;
 
 async function codeMailedTo(address, kind) {
     const find = () =>
@@ -122,6 +139,8 @@ test('by default no rule admits anyone, and the log and the doctor say what to s
     await logged(/no rule admits the subject newcomer.*org profile --domains.*oidc-users/);
     assert.match(await doctor(), /warning.*org profile --domains.*oidc-users/s);
     assert.equal(await arrive('ana'), 'unlinked', 'no domain is trusted yet');
+    await cluster.parley('user', 'role', 'chief', 'admin');
+    await assert.rejects(welcome(await idOf('ana@example.org')), /email domains first/);
 });
 
 test('a verified address in one of the domains admits a person, and nothing similar does', async () => {
@@ -146,6 +165,60 @@ test('a verified address in one of the domains admits a person, and nothing simi
     );
     assert.equal((await arrive('newcomer')).rank, 'member');
     assert.equal((await arrive('reader', { email: 'reader@bücher.test' })).rank, 'member');
+});
+
+test('a welcome email says how its user logs in, and is sent once', async () => {
+    const chief = cluster.user('chief');
+    const [ana, wes] = [await idOf('ana@example.org'), await idOf('wes@partner.test')];
+    const mailsTo = (address) => mailbox.mails.filter(({ to }) => to === address);
+    const listed = async (filter) => (await chief.ask('admin.users', { filter })).users;
+    const results = await Promise.all([1, 2, 3].map(() => welcome(ana)));
+    assert.deepEqual(results.sort(), ['already_sent', 'already_sent', 'sent']);
+    const [{ text }, ...copies] = mailsTo('ana@example.org');
+    assert.ok(text.includes(cluster.origin()) && text.includes('single sign-on'), text);
+    assert.deepEqual([text.includes('#reset='), copies], [false, []]);
+
+    for (const [address, code, t] of [
+        ['wes@partner.test', 550, 'FIELD'],
+        ['chat@example.org', 451, 'RATE'],
+        ['chat@example.org', 550, 'OP'],
+    ]) {
+        refusals = { [address]: code };
+        await assert.rejects(welcome(wes), { t, msg: new RegExp(`not sent.*${code}`) });
+    }
+    refusals = {};
+    assert.equal(await welcome(wes), 'sent', 'a failed email does not count');
+    assert.equal(await welcome(wes, true), 'sent');
+    await cluster.parley('user', 'set-login', wes, 'west@partner.test', '--confirmed');
+    assert.equal(await welcome(wes), 'sent', 'a corrected address gets its own');
+    const emailed = (await listed('never_logged_in')).filter(({ welcomed }) => welcomed);
+    assert.deepEqual(
+        emailed.map(({ u }) => u),
+        [ana, wes],
+    );
+    const code = await codeMailedTo('west@partner.test', 'reset');
+    const browser = await cluster.visitor().signIn('reset', { code, password });
+    await Object.assign(browser, { page: cluster.origin() }).connect();
+    assert.equal(await welcome(wes, true), 'logged_in');
+    browser.close();
+
+    const { user: nobody } = await json('user', 'add', 'No Address', '--url', cluster.origin());
+    assert.equal(await welcome(nobody), 'no_address');
+    assert.deepEqual(
+        (await listed('no_address')).map(({ u }) => u),
+        [nobody],
+    );
+    await cluster.parley('user', 'deactivate', nobody);
+    assert.equal(await welcome(nobody), 'deactivated');
+    assert.ok(!(await listed('never_logged_in')).some(({ u }) => [wes, nobody].includes(u)));
+    const { u: bot } = await chief.ask('bot.add', { name: 'Helper' });
+    assert.equal(await chief.status('user.welcome', { user: bot }), 422);
+    assert.equal(await cluster.user('member').status('user.welcome', { user: ana }), 403);
+    const { acts } = await chief.ask('audit', { action: 'user.welcome', user: ana });
+    assert.deepEqual(
+        acts.map(({ by }) => by),
+        ['chief'],
+    );
 });
 
 test('the first login claims the imported account, and only the first', async () => {
