@@ -214,7 +214,7 @@ Test(hooks, a_webhook_url_allows_only_posting)
     cr_expect_str_eq(text_of(ev, "u"), user);
     cr_expect_str_eq(text_of(b_, "text"), "@channel **down** <b>");
     cr_expect_str_eq(text_of(b_, "as"), "Grafana");
-    cr_expect(json_contains(json_object_get(ev, "ment"), "@all"));
+    cr_expect_str_eq(json_string_value(json_array_get(json_object_get(ev, "ment"), 0)), "@all");
     json_decref(tree);
 
     for (unsigned front = 1; front <= 2; front++)
