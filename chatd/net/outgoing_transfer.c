@@ -327,7 +327,8 @@ static void transfer_finish(struct transfer_pool *pool, struct transfer *transfe
         request->why[0] = '\0';
     else if (transfer->refused)
         snprintf(request->why, sizeof(request->why),
-                 "the URL is not https or not on the public internet; see the reach option");
+                 "the URL is not https or not on the public internet; see the settings "
+                 "allow-user-network and allow-network");
     else if (transfer->route == ROUTE_LOOKUP && !pool->stopping)
         snprintf(request->why, sizeof(request->why),
                  "cannot resolve the server's name; if only the outbound proxy can resolve public "
