@@ -276,6 +276,21 @@ static int import_chat(struct imported_chat *chat)
     return skip_chat(chat, &plan, "chats that exist already, with other messages");
 }
 
+/* Clear the id of an existing channel that import_chat will skip because it has been deleted, or
+ * because it is another server's. */
+static int drop_if_skipped(struct imported_chat *chat)
+{
+    struct item_view deleted = {0};
+    int err = db_get(chat->task, chat->id, slice_str(CHAT_DELETED), &deleted);
+    if (err == 0 && deleted.version == 0 && !chat->import->source->unique_keys) {
+        struct plan plan = plan_of(chat);
+        (void)plan_make(&plan);
+        err = compare_chat(chat, &plan);
+    }
+    if (deleted.version != 0 || err == ERR_FOREIGN) chat->id = slice_str("");
+    return err == ERR_FOREIGN ? 0 : err;
+}
+
 /* Find the ids of all channels, so that a link can name one that is not written yet. */
 static int locate_channels(struct import *import)
 {
@@ -290,6 +305,8 @@ static int locate_channels(struct import *import)
             chat.id = chat_group_id(&chat, chat.generation + 1);
         else if (err == 0 && !chat.exists)
             err = name_conflict_predict(&chat);
+        else if (err == 0)
+            err = drop_if_skipped(&chat);
         if (err == 0) links_set_chat_id(&import->stage, chat.key, chat.id);
         output_progress("looking for the channels that messages link to");
     }

@@ -14,6 +14,7 @@
 
 #include "admin/config/defaults.h"
 #include "chatd/net/outgoing.h"
+#include "chatd/proto/json.h"
 #include "log/base/bytes.h"
 #include "raft/http/url.h"
 #include "raft/program/small_file.h"
@@ -25,8 +26,8 @@ enum {
     RETRY_MS = 500,
     THROTTLES_MAX = 20, /* Stop after this many pauses for status 429 without progress. */
     PAUSE_MS_MAX = 15 * 60 * 1000, /* Stop if Retry-After asks for more. */
-    OUTAGES_MAX = 2 * SLOTS,       /* Stop after this many downloads in a row without an answer. */
-    TIMEOUT_MS = 5 * 60 * 1000,    /* For a request, plus a millisecond per SLOWEST_BYTES_PER_MS. */
+    OUTAGES_MAX = 2 * SLOTS,    /* Give up after this many downloads in a row without an answer. */
+    TIMEOUT_MS = 5 * 60 * 1000, /* For a request, plus a millisecond per SLOWEST_BYTES_PER_MS. */
     SLOWEST_BYTES_PER_MS = 50,
     FILE_BYTES_LIMIT = 1100 << 20, /* Slack's limit is 1 GB. */
     OTHER_BYTES_LIMIT = 16 << 20,
@@ -62,7 +63,8 @@ struct downloader {
     int rv;                   /* An exit code, which stops all downloads. */
     bool answered;            /* A slot has become SLOT_ANSWERED. */
     uint64_t paused_until_ms; /* Slack's rate limits apply to all requests together. */
-    unsigned outages_count, throttles_count;
+    unsigned file_outages_count, image_outages_count, throttles_count;
+    char failed_host[URL_HOST_BYTES]; /* No more images are requested from it. */
     uint64_t done_count, total_count, done_bytes;
     struct slot slots[SLOTS];
 };
@@ -116,12 +118,20 @@ static bool is_login_url(const char *url)
            strstr(url, "?redir=") != nullptr;
 }
 
+/* Slack sends a canvas as HTML whose root element has this class. */
+static bool is_canvas(const struct slot *slot)
+{
+    char start[1024] = {0};
+    return slot->kind == DOWNLOAD_CANVAS && pread(slot->fd, start, sizeof(start) - 1, 0) > 0 &&
+           strstr(start, "quip-canvas-content") != nullptr;
+}
+
 /* Slack can send its login page with status 200. A file that is itself a web page has the size that
  * the archive states. A canvas does not. */
 static bool is_login_page(const struct slot *slot)
 {
     return slice_starts_nocase(slice_str(slot->request.type), "text/html") &&
-           slot->kind != DOWNLOAD_CANVAS && slot->received != slot->size;
+           slot->received != slot->size && !is_canvas(slot);
 }
 
 static bool write_body(struct outgoing_request *request, struct slice bytes)
@@ -179,13 +189,29 @@ static void finish(struct slot *slot, const char *why)
     }
 }
 
+/* Slack reports errors with status 200. They must not replace the list of an earlier run. */
+static void finish_emoji_list(struct slot *slot)
+{
+    json_t *list = lseek(slot->fd, 0, SEEK_SET) == 0 ? json_loadfd(slot->fd, 0, nullptr) : nullptr;
+    const char *error = json_member_text(list, "error");
+    if (error[0] == '\0') error = "the response is not valid";
+    finish(slot, json_is_true(json_object_get(list, "ok")) ? nullptr : error);
+    json_decref(list);
+}
+
 static void send_request(struct slot *slot)
 {
     struct downloader *downloader = slot->downloader;
+    char host[URL_HOST_BYTES];
+    if (slot->kind == DOWNLOAD_IMAGE && url_host(text_of(&slot->url), "https", host) &&
+        strcmp(host, downloader->failed_host) == 0) {
+        finish(slot, "their server keeps failing");
+        return;
+    }
     if (slot->fd >= 0) close(slot->fd);
     (void)unlinkat(downloader->folder_fd, slot->partial, 0);
     slot->fd =
-        openat(downloader->folder_fd, slot->partial, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+        openat(downloader->folder_fd, slot->partial, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (slot->fd < 0) {
         downloader->rv = folder_failed(downloader->import, errno);
         return;
@@ -216,40 +242,55 @@ static void pause_all(struct downloader *downloader, uint64_t pause_ms)
                                   PLURAL(pause_ms / 60000 + 1));
 }
 
+static unsigned *outages_of(struct slot *slot)
+{
+    return slot->kind == DOWNLOAD_IMAGE ? &slot->downloader->image_outages_count
+                                        : &slot->downloader->file_outages_count;
+}
+
+/* Images never stop the import. If their host is unavailable, its other images are skipped. */
 static void handle_error(struct slot *slot)
 {
     struct downloader *downloader = slot->downloader;
     const struct outgoing_request *request = &slot->request;
     char why[OUTGOING_WHY_BYTES];
     int status = request->status;
-    bool outage = status < 0 || status >= 500 || status == 408;
-    if (status == 429) {
+    bool image = slot->kind == DOWNLOAD_IMAGE;
+    bool outage = status < 0 || status >= 500 || status == 408 || status == 429;
+    bool hopeless = image && request->retry_after_ms > PAUSE_MS_MAX;
+    if (status == 429 && !image) {
         downloader->throttles_count += now_ms(downloader) >= downloader->paused_until_ms;
         pause_all(downloader,
                   request->retry_after_ms ?: downloader->throttles_count * UINT64_C(1000));
         return;
     }
-    if (outage && !request->unconnected && slot->retries_count < RETRIES_MAX) {
+    if (outage && !hopeless && !request->unconnected && slot->retries_count < RETRIES_MAX) {
         slot->due_ms = now_ms(downloader) + ((uint64_t)RETRY_MS << slot->retries_count++);
         pause_all(downloader, request->retry_after_ms);
         return;
     }
     snprintf(why, sizeof(why), "HTTP status %d", status);
     finish(slot, status < 0 ? request->why : status == 404 || status == 410 ? NOT_FOUND : why);
-    if (outage && ++downloader->outages_count == OUTAGES_MAX)
+    if (!outage || (++*outages_of(slot) < OUTAGES_MAX && !hopeless)) return;
+    *outages_of(slot) = 0;
+    if (!image)
         downloader->rv = cli_fail(EXIT_FAILED,
                                   "the downloads keep failing: %s. Nothing was imported; run the "
                                   "command again to resume, or add --no-download",
                                   status < 0 ? request->why : why);
+    else if (!url_host(text_of(&slot->url), "https", downloader->failed_host))
+        downloader->failed_host[0] = '\0';
 }
 
 static void handle_response(struct slot *slot)
 {
     const struct outgoing_request *request = &slot->request;
     slot->state = SLOT_WAITING;
-    if (request->status > 0 && request->status < 408) slot->downloader->outages_count = 0;
+    if (request->status > 0 && request->status < 408) *outages_of(slot) = 0;
     if (slot->write_errno != 0)
         slot->downloader->rv = folder_failed(slot->downloader->import, slot->write_errno);
+    else if (request->status == 200 && slot->kind == DOWNLOAD_EMOJI_LIST && !request->truncated)
+        finish_emoji_list(slot);
     else if (request->status == 200)
         finish(slot, request->truncated    ? "the response is too large"
                      : is_login_page(slot) ? LOGIN_PAGE

@@ -45,7 +45,7 @@ int emoji_read_slack(struct import *import)
         rv = cli_fail(EXIT_FAILED,
                       "nothing was imported, because Slack's emoji.list failed: %.300s. The token "
                       "must be valid, and have the scopes emoji:read and files:read",
-                      why ?: json_member_text(response, "error"));
+                      why ?: "the list cannot be read");
     else
         output_note("parley: Slack exports no custom emoji; add --slack-token-file to get them\n");
     json_decref(response);

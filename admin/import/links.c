@@ -1,6 +1,7 @@
 /* admin/import/links.c -- see links.h. */
 #include "admin/import/links.h"
 
+#include "chatd/db/chat_codec.h"
 #include "chatd/proto/out.h"
 #include "chatd/slack/document.h"
 #include "chatd/slack/markdown.h"
@@ -17,7 +18,7 @@ enum {
 /* A URL that leads into Slack or Mattermost. */
 struct source_link {
     struct slice url;
-    struct slice chat; /* Its key or, in old Slack links, its name. Empty if the URL has neither. */
+    struct slice chat; /* Its key. Empty if the URL has none. */
     char ts[24];       /* The key of a message, or empty. */
     int64_t at_ms;
 };
@@ -105,13 +106,12 @@ static bool next_link(struct import *import, struct slice text, size_t *at,
     return false;
 }
 
-/* Return the row of the link's chat, with its key and its id, or NULL. */
+/* Return the row of the link's chat, with its key and its id, or NULL. Old Slack links have a name
+ * instead of the key. Those are not looked up, because they may lead to another workspace. */
 static sqlite3_stmt *find_chat(struct stage *stage, const struct source_link *link)
 {
-    sqlite3_stmt *row = stage_query(stage,
-                                    "SELECT key, id FROM chats WHERE key = ?1"
-                                    " UNION ALL SELECT key, id FROM chats WHERE title = ?1",
-                                    "b", link->chat);
+    sqlite3_stmt *row =
+        stage_query(stage, "SELECT key, id FROM chats WHERE key = ?", "b", link->chat);
     return link->chat.len > 0 && stage_row(stage, row) ? row : nullptr;
 }
 
@@ -156,21 +156,24 @@ static void locate_targets(struct plan *plan, const char *key)
              "ssii", plan->key, key, (int64_t)PLAN_SENT, (int64_t)PLAN_PRESENT);
 }
 
-/* Append the URL in Parley, as chatd/js/base/ids.js writes it. Returns false if it is unknown. */
+/* Append the URL in Parley, as chatd/js/base/ids.js writes it. Returns false if it is unknown,
+ * or leads to another direct chat, whose id would reveal who talked to whom. */
 static bool put_url(struct plan *plan, const struct source_link *link, struct buf *out)
 {
     struct stage *stage = plan->stage;
     sqlite3_stmt *chat = find_chat(stage, link), *message = nullptr;
     if (chat == nullptr || sql_text(chat, 1).len == 0) return false;
+    struct slice users[2];
+    bool here = slice_is(sql_text(chat, 0), plan->key);
+    if (!here && chat_parse(sql_text(chat, 1), &users[0], &users[1]) == CHAT_DIRECT) return false;
     if (link->ts[0] != '\0') {
-        if (!plan->relinking && slice_is(sql_text(chat, 0), plan->key))
-            locate_targets(plan, link->ts);
+        if (!plan->relinking && here) locate_targets(plan, link->ts);
         message =
             stage_query(stage, "SELECT seq, root FROM targets WHERE chat = ? AND key = ? AND seq",
                         "ss", stage_text(chat, 0), link->ts);
         if (!stage_row(stage, message)) return false;
     }
-    buf_printf(out, "%s/#chat=", plan->import->page);
+    buf_printf(out, "%s" CHAT_IN_URL, plan->import->page);
     buf_percent(out, sql_text(chat, 1), "/");
     if (message != nullptr && sqlite3_column_int64(message, 1) != 0)
         buf_printf(out, "&th=%s", stage_text(message, 1));
@@ -190,7 +193,7 @@ static void replace(struct plan *plan, struct slice text, bool report, struct bu
         buf_append(out, link.url);
         /* The query of a file's URL can hold a token. */
         if (report)
-            stage_remark(plan->stage, "kept", "links whose target was not imported",
+            stage_remark(plan->stage, "kept", "links to direct chats, or to what was not imported",
                          task_copy(plan->task, slice_split(&link.url, '?')).data);
     }
     buf_append(out, slice_from(text, copied));
@@ -234,8 +237,9 @@ void links_write_channels(struct stage *stage, struct slice text, const char *ke
 
 /* ---- the remaining links ---- */
 
-/* A piece of a long message is edited only if it has the archive's text, because another version of
- * the message may be split elsewhere. */
+/* A stored message is edited only if it has the archive's text, because a match by time and author
+ * can be wrong. The exception is a short message that was edited, here (hash 0) or in the archive.
+ * For that, decide_relink compares the edits. A long one may have been split elsewhere. */
 void links_note_chat(struct plan *plan)
 {
     links_set_chat_id(plan->stage, plan->key, plan->chat);
@@ -243,7 +247,8 @@ void links_note_chat(struct plan *plan)
     stage_do(plan->stage,
              "INSERT INTO linking SELECT ?1, event, p.seq, p.user,"
              " iif(state = ?3 OR s.hash = e.hash"
-             "   OR e.key IS NOT NULL AND length(CAST(text AS BLOB)) < ?5,"
+             "   OR e.key IS NOT NULL AND length(CAST(text AS BLOB)) < ?5 AND (s.hash = 0"
+             "    OR EXISTS (SELECT 1 FROM events WHERE rowid = event + 1 AND kind = ?6)),"
              "  coalesce(p.links_left, (SELECT links_left FROM stored WHERE ref = p.seq"
              "   AND ref != 0 AND kind = ?6 ORDER BY seq DESC), s.links_left), 0)"
              " FROM plan p CROSS JOIN events e ON e.rowid = event"
@@ -256,10 +261,12 @@ void links_note_chat(struct plan *plan)
 static void report_unknown_channels(struct stage *stage, const char *keys)
 {
     sqlite3_stmt *row = stage_query(
-        stage, "SELECT DISTINCT value FROM json_each(?) WHERE value NOT IN (SELECT key FROM chats)",
+        stage,
+        "SELECT DISTINCT value FROM json_each(?) j"
+        " WHERE NOT EXISTS (SELECT 1 FROM chats c WHERE c.key = j.value AND c.id != '')",
         "s", keys);
     while (stage_row(stage, row))
-        stage_remark(stage, "kept", "references to channels that are not in the archive",
+        stage_remark(stage, "kept", "references to channels that were not imported",
                      stage_text(row, 0));
 }
 

@@ -399,21 +399,6 @@ static char *dump_range(const json_t *list, size_t from, size_t count)
     return text;
 }
 
-int64_t stage_hash(struct slice text)
-{
-    struct buf letters = {0};
-    const uint8_t *at = text.data;
-    for (size_t i = 0; i < text.len; i++) {
-        if (slice_starts(slice_from(text, i), "\ufe0f"))
-            i += strlen("\ufe0f") - 1;
-        else if (at[i] > ' ')
-            buf_u8(&letters, at[i]);
-    }
-    int64_t hash = (int64_t)hash64(buf_bytes(&letters));
-    buf_free(&letters);
-    return hash;
-}
-
 /* A quick test, which keeps most messages away from links.c. */
 static bool may_have_links(struct slice text)
 {
@@ -422,6 +407,38 @@ static bool may_have_links(struct slice text)
     for (size_t i = 0; i < ARRAY_COUNT(SIGNS); i++)
         if (memmem(text.data, text.len, SIGNS[i], strlen(SIGNS[i])) != NULL) return true;
     return false;
+}
+
+/* Return the length of the URL that `text` starts with, including any punctuation after it. */
+static size_t url_bytes(struct slice text)
+{
+    size_t bytes = 0;
+    if (!slice_starts(text, "https://") && !slice_starts(text, "http://")) return 0;
+    for (const uint8_t *at = text.data; bytes < text.len && at[bytes] > ' ' && at[bytes] <= '~';)
+        bytes++;
+    return bytes;
+}
+
+int64_t stage_hash(struct slice text)
+{
+    struct buf letters = {0};
+    const uint8_t *at = text.data;
+    for (size_t i = 0; i < text.len; i++) {
+        struct slice url = {at + i, at[i] == 'h' ? url_bytes(slice_from(text, i)) : 0};
+        if (url.len > 0) {
+            bool changes = may_have_links(url) ||
+                           memmem(url.data, url.len, CHAT_IN_URL, strlen(CHAT_IN_URL)) != NULL;
+            buf_append(&letters, changes ? slice_str(CHAT_IN_URL) : url);
+            i += url.len - 1;
+        } else if (slice_starts(slice_from(text, i), "\ufe0f")) {
+            i += strlen("\ufe0f") - 1;
+        } else if (at[i] > ' ') {
+            buf_u8(&letters, at[i]);
+        }
+    }
+    int64_t hash = (int64_t)hash64(buf_bytes(&letters));
+    buf_free(&letters);
+    return hash;
 }
 
 /* Stage one piece of a message. Only the first piece gets the key and the mentions. If the message

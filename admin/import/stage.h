@@ -141,6 +141,7 @@ const char *stage_image(struct stage *stage, const char *url, const char *person
                         char path[IMAGE_PATH_BYTES]);
 
 #define SLACK_IN_URL "slack.com/"
+#define CHAT_IN_URL "/#chat="
 
 /* Longer texts are split into several messages. The limit leaves room in a message body for JSON
  * escapes and file names. */
@@ -149,7 +150,8 @@ enum { STAGE_TEXT_BYTES_MAX = 12000 };
  * boundary if possible. */
 size_t stage_piece(struct slice text);
 
-/* Hash a text for comparison, ignoring white space and emoji variation selectors. */
+/* Hash a text for comparison, ignoring white space and emoji variation selectors. All URLs that
+ * links.c may replace, and their replacements, count as equal. */
 int64_t stage_hash(struct slice text);
 
 /* ---- the report of what was skipped or changed ---- */

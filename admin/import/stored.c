@@ -12,6 +12,7 @@
  * A message in the archive is never imported if it could be one that was deleted. */
 #include "admin/import/links.h"
 #include "admin/import/original_times.h"
+#include "admin/import/sources/markup.h"
 #include "chatd/admin/retention.h"
 #include "chatd/db/bulk/batch.h"
 #include "chatd/files/file.h"
@@ -134,8 +135,10 @@ static int64_t original_time(struct scan_state *reading, const struct record_vie
     return at_ms;
 }
 
-/* Hash a message's text or a reaction's emoji. The placeholders for missing files are left out. */
-static int64_t body_hash(const struct record_view *record)
+/* Hash a message's text or a reaction's emoji. The placeholders for missing files are left out.
+ * Mattermost's ~name is converted as in the staged text, because an earlier import may have kept
+ * it. */
+static int64_t body_hash(struct plan *plan, const struct record_view *record)
 {
     struct slice body = event_body(record);
     json_t *tree =
@@ -143,6 +146,12 @@ static int64_t body_hash(const struct record_view *record)
     struct buf markdown = {0};
     body_markdown(tree, json_member_slice(tree, record->kind == EVENT_REACT ? "e" : "text"),
                   &markdown);
+    if (!plan->import->source->is_slack) {
+        struct buf stored = markdown;
+        markdown = (struct buf){0};
+        markup_mattermost_channels(plan->stage, plan->key, buf_bytes(&stored), NULL, &markdown);
+        buf_free(&stored);
+    }
     buf_u8(&markdown, '\0');
     const char *text = (const char *)markdown.data;
     const char *missing = record->kind == EVENT_REACT ? NULL : strstr(text, MISSING_FILE_START);
@@ -237,7 +246,7 @@ static void add_record(struct scan_state *reading, const struct record_view *rec
              (int64_t)message, (int64_t)(message && record->seq > plan->acknowledged), at_ms,
              plan->newest_ms, (int64_t)clamped,
              (message || record->kind == EVENT_REACT) && !(record->flags & RECORD_REDACTED)
-                 ? body_hash(record)
+                 ? body_hash(plan, record)
                  : 0,
              record->kind == EVENT_EDIT ? payload_number(record, IMPORTED_EDITED) : 0,
              plan->import->has_links ? links_left(record->payload) : 0);

@@ -5,6 +5,8 @@
 #include "chatd/db/chat_codec.h"
 #include "chatd/slack/chars.h"
 #include "chatd/slack/convert.h"
+#include "chatd/slack/document.h"
+#include "chatd/slack/markdown.h"
 #include "log/base/bytes.h"
 
 struct resolver {
@@ -62,19 +64,20 @@ static bool put_named_channel(struct resolver *resolver, const char *here, struc
         " HAVING count(*) = 1",
         "sb", here, name);
     if (name.len == 0 || !stage_row(resolver->stage, row)) return false;
-    if (!put_channel(resolver, stage_text(row, 0), out))
-        buf_printf(out, "#%.*s", (int)name.len, (const char *)name.data);
+    struct buf title = {0};
+    struct document plain = {0};
+    if (!put_channel(resolver, stage_text(row, 0), &title))
+        buf_printf(&title, "#%.*s", (int)name.len, (const char *)name.data);
+    doc_text(&plain, buf_bytes(&title), 0);
+    md_document(out, &plain);
+    buf_free(&title);
     return true;
 }
 
-void markup_mattermost(struct stage *stage, json_t *post, struct buf *out,
-                       const struct staged_message *staged)
+void markup_mattermost_channels(struct stage *stage, const char *chat, struct slice text,
+                                json_t *channels, struct buf *out)
 {
-    struct resolver resolver = {stage, staged->mentions, staged->channels};
-    struct slack_options options = {.resolve = resolve, .arg = &resolver, .bare_mentions = true};
-    struct buf converted = {0};
-    mattermost_convert(&options, post, &converted);
-    struct slice text = buf_bytes(&converted);
+    struct resolver resolver = {.stage = stage, .channels = channels};
     size_t copied = 0;
     bool has_tilde = text.len > 0 && memchr(text.data, '~', text.len) != NULL;
     for (size_t at = 0, end; has_tilde && at<text.len; at = end> at ? end : at + 1) {
@@ -84,10 +87,18 @@ void markup_mattermost(struct stage *stage, json_t *post, struct buf *out,
         for (end++; is_alnum(byte_at(text, end)) || is_one_of(byte_at(text, end), "-_");)
             end++;
         buf_append(out, slice_range(text, copied, at));
-        copied = put_named_channel(&resolver, staged->chat, slice_range(text, at + 1, end), out)
-                     ? end
-                     : at;
+        copied = put_named_channel(&resolver, chat, slice_range(text, at + 1, end), out) ? end : at;
     }
     if (copied < text.len) buf_append(out, slice_from(text, copied));
+}
+
+void markup_mattermost(struct stage *stage, json_t *post, struct buf *out,
+                       const struct staged_message *staged)
+{
+    struct resolver resolver = {stage, staged->mentions, staged->channels};
+    struct slack_options options = {.resolve = resolve, .arg = &resolver, .bare_mentions = true};
+    struct buf converted = {0};
+    mattermost_convert(&options, post, &converted);
+    markup_mattermost_channels(stage, staged->chat, buf_bytes(&converted), staged->channels, out);
     buf_free(&converted);
 }

@@ -13,5 +13,9 @@ void markup_slack(struct stage *stage, json_t *message, struct buf *out,
                   const struct staged_message *staged);
 void markup_mattermost(struct stage *stage, json_t *post, struct buf *out,
                        const struct staged_message *staged);
+/* Append converted text of the staged chat `chat`, with each ~name replaced by #title. Add the
+ * channels' keys to the array `channels`, unless that is NULL. */
+void markup_mattermost_channels(struct stage *stage, const char *chat, struct slice text,
+                                json_t *channels, struct buf *out);
 
 #endif /* ADMIN_IMPORT_SOURCES_MARKUP_H_ */

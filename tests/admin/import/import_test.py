@@ -233,6 +233,36 @@ class Mattermost(unittest.TestCase):
         helper("import", archive)
         self.assertFalse(ann.chats()["Ops Four"]["pin"])
 
+    @staticmethod
+    def team(name: str, titles: dict[str, str], members: list[str], posts: list[tuple[str, str]]) -> Path:
+        """The first member has posted all messages in the same millisecond."""
+        teams = [{"name": name, "channels": [{"name": key} for key in titles]}]
+        rows = [*(("channel", {"team": name, "name": key, "display_name": title, "type": "O"})
+                  for key, title in titles.items()),
+                *(("user", {"username": user, "email": f"{user}@mm.example", "teams": teams}) for user in members),
+                *(("post", {"team": name, "channel": key, "user": members[0], "message": text,
+                            "create_at": THEN * 1000}) for key, text in posts)]
+        lines = [{"type": "version", "version": 1}, *({"type": kind, kind: row} for kind, row in rows)]
+        return zipped("team.zip", {"import.jsonl": "\n".join(map(json.dumps, lines)).encode()})
+
+    def test_a_message_is_recognized_whether_or_not_its_channel_reference_was_converted(self) -> None:
+        parley("import", self.team("t5", {"a": "A5"}, ["ann5"], [("a", "see ~b")]))  # As version 0.5 stored it.
+        posts = [("a", "was missing"), ("a", "see ~b")]
+        parley("import", self.team("t5", {"a": "A5", "b": "B5"}, ["ann5"], posts))
+        ann = User.named("ann5@mm.example")
+        self.assertEqual(texts(ann.events(ann.chats()["A5"]["c"])), ["see ~b", "was missing"])
+
+    def test_a_reference_has_a_plain_title_and_does_not_lead_to_another_server_s_channel(self) -> None:
+        parley("import", self.team("t6", {"ops": "Ops6"}, ["ann6"], [("ops", "one server")]))
+        titles = {"new": "New6", "ops": "Ops6", "trap": "[sign in](https://other.test)"}
+        output = parley("import", self.team("t6", titles, ["ben6"], [("new", "~ops"), ("new", "~trap")]), code=1)
+        ben = User.named("ben6@mm.example")
+        ops, trap = (event["b"] for event in ben.events(ben.chats()["New6"]["c"]))
+        with self.subTest("title"):
+            self.assertNotIn("[sign in](", trap["text"])
+        self.assertEqual(ops, {"text": "#Ops6"})
+        self.assertIn("channels that were not imported: 1, such as t6/ops", output)
+
     def test_a_bot_gets_no_account_and_a_silent_direct_channel_no_chat(self):
         def archive(*rows):
             lines = [{"type": "version", "version": 1}, *({"type": kind, kind: row} for kind, row in rows)]
@@ -316,17 +346,24 @@ class Downloads(unittest.TestCase):
         self.assertIn("0 files", self.run_import(archive, "--no-download"))
         self.assertEqual((self.slack.requests, alice.ask("user.get", user=alice.id).get("photo")), ([], None))
 
+        (WORK / "wrong.token").write_text("xoxp-wrong")
+        self.run_import(archive, "--slack-token-file", WORK / "wrong.token", code=1)
+        self.assertEqual((WORK / "dl.zip.files/.emoji.json").read_bytes(), pages[EMOJI_LIST])
+
     def test_a_login_page_stops_the_import_before_it_writes(self) -> None:
         files = [self.slack.file(name, name.encode()) for name in ("FONE", "FTWO")]
+        canvas = b'<div class="quip-canvas-content">Plan</div>'
+        files.append(self.slack.file("FPLAN", canvas, "text/html") | {"mimetype": "application/vnd.slack-docs",
+                                                                      "size": 4})
         archive, before = self.archive("login", files), people_count()
         for self.slack.redirects_to_login in True, False:
-            self.assertIn("login page (2, such as FONE)", self.run_import(archive, code=1))
+            self.assertIn("login page (3, such as FONE)", self.run_import(archive, code=1))
         (WORK / "wrong.token").write_text("xoxp-wrong")
         self.assertIn("invalid_auth", self.run_import(archive, "--slack-token-file", WORK / "wrong.token", code=1))
         self.assertEqual(people_count(), before)
         self.slack.variables["PARLEY_SLACK_TOKEN"] = TOKEN
         self.run_import(archive)
-        self.assertEqual(self.contents("login"), [b"FONE", b"FTWO"])
+        self.assertEqual(self.contents("login"), [b"FONE", b"FTWO", canvas])
 
     def test_downloads_overlap_wait_for_the_rate_limit_and_resume(self) -> None:
         files = [self.slack.file(f"FN{i}", b"file %d" % i) for i in range(60)]
@@ -348,6 +385,18 @@ class Downloads(unittest.TestCase):
         limited, retried = (at for at, url, _ in self.slack.requests if url == urls[40])
         self.assertGreaterEqual(retried - limited, 2)
         self.assertEqual(self.contents("busy"), [b"file %d" % i for i in range(60)])
+
+    def test_an_image_host_s_rate_limit_does_not_stop_the_import(self) -> None:
+        photo = "https://avatars.slack-edge.com/192"
+        self.slack.failures, self.slack.retry_after_s = {photo: 429}, 3600
+        archive = self.archive("limited", [], is_custom_image=True, image_192=photo)
+        self.assertIn("HTTP status 429", self.run_import(archive))
+
+    def test_an_unreachable_image_host_does_not_stop_the_import(self) -> None:
+        emoji = {f"e{i}": f"https://127.0.0.1:{self.slack.server_port}/{i}" for i in range(60)}
+        folder = unpacked("blocked", {".emoji.json": {"ok": True, "emoji": emoji}})
+        self.assertRegex(helper("import", self.archive("blocked", []), "--files", folder),
+                         "(?s)(?=.*not on the public internet)(?=.*keeps failing)")
 
     def test_an_archive_cannot_make_the_import_request_a_private_address(self) -> None:
         inside = {"id": "FINSIDE", "name": "a", "url_private": f"https://127.0.0.1:{self.slack.server_port}/a"}
@@ -421,6 +470,46 @@ class Links(unittest.TestCase):
         self.assertIn("cannot be changed here: 1", parley("import", archive(from_=sources), "--url", self.PAGE))
         self.assertEqual([(event["re"], event["b"]["text"]) for event in alice.events(source) if event["k"] == "edit"],
                          [(2, f"mine {self.link('Cto', 1)}"), (1, f"{self.PAGE}/#chat={target}&s=2")])
+
+    def test_links_to_other_direct_chats_and_to_deleted_channels_are_kept(self) -> None:
+        def archive(*day: dict[str, Any]) -> Path:
+            channels = [{"id": f"C{name}", "name": name, "members": ["Ukpa"]} for name in ("open", "gone")]
+            return zipped("kept.zip", {
+                **slack("kp", channels=channels, dms=[{"id": "Dkp", "members": ["Ukpa", "Ukpb"]}]),
+                "open/2017-07-14.json": day,
+                "Dkp/2017-07-14.json": [said("Ukpa", 1, "hi"), said("Ukpa", 2, f"<{self.link('Dkp', 1)}>")]})
+
+        parley("import", archive(), "--url", self.PAGE)
+        helper("chat", "delete", "gone", "--yes")
+        urls = [self.link("Dkp", 1), "https://corp.slack.com/archives/Cgone", "https://other.slack.com/messages/open"]
+        output = parley("import", archive(*(said("Ukpa", i, f"<{url}>") for i, url in enumerate(urls))),
+                        "--url", self.PAGE)
+        alice = User.named("alice kp")
+        for url, body in zip(urls, self.shown(alice, alice.chats()["open"]["c"]), strict=True):
+            with self.subTest(url):
+                self.assertEqual(body, {"text": url})
+                self.assertIn(url, output)
+        chat = direct(alice, User.named("bob kp"))
+        self.assertEqual(self.shown(alice, chat)[1]["text"], f"{self.PAGE}/#chat={chat}&s=1")
+
+    def test_messages_of_one_millisecond_are_told_apart_after_their_links_were_replaced(self) -> None:
+        def run_import(*day: dict[str, Any]) -> None:
+            channels = [{"id": "Cms", "name": "ms", "members": ["Umsa"]}]
+            parley("import", zipped("ms.zip", {**slack("ms", channels=channels), "ms/2017-07-14.json": day}),
+                   "--url", self.PAGE)
+
+        url, lost = "https://corp.slack.com/archives/Cms", self.link("Cms", 99)
+        first = [said("Umsa", i, f"first <{url}>", ts=f"{THEN + i}.000002") for i in range(2)]
+        second = [said("Umsa", i, f"second <{url}> <{lost}>", ts=f"{THEN + i}.000003") for i in range(2)]
+        run_import(second[0])
+        run_import(first[0], second[0])
+        alice = User.named("alice ms")
+        chat = alice.chats()["ms"]["c"]
+        with self.subTest("a repaired archive"):
+            self.assertEqual([body["text"].split()[0] for body in self.shown(alice, chat)], ["second", "first"])
+        run_import(second[1])
+        run_import(first[1])  # Only its time and author match the stored message.
+        self.assertRegex(self.shown(alice, chat)[-1]["text"], "^second")
 
     def test_a_link_follows_a_channel_that_is_merged_or_replaced(self) -> None:
         settings = {"join": "open", "history": "all"}

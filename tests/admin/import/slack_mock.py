@@ -60,6 +60,7 @@ class SlackMock(http.server.ThreadingHTTPServer):
         self.types: dict[str, str] = {}
         self.failures: dict[str, int] = {}  # The status of a URL's next response.
         self.stalled: set[str] = set()  # Their last byte never comes.
+        self.retry_after_s = 2
         self.redirects_to_login = True
         self.latency_s = 0.0
         self.variables: dict[str, str] = {}
@@ -105,7 +106,7 @@ class SlackMock(http.server.ThreadingHTTPServer):
     def answer(self, url: str, authorized: bool) -> tuple[int, dict[str, str], bytes]:
         if url in self.failures:
             status = self.failures.pop(url)
-            return status, {"Retry-After": "2"} if status == 429 else {}, b""
+            return status, {"Retry-After": str(self.retry_after_s)} if status == 429 else {}, b""
         if url == EMOJI_LIST and not authorized:
             return 200, {}, b'{"ok":false,"error":"invalid_auth"}'
         if url in self.types and not authorized:
