@@ -65,7 +65,7 @@ const body = object({
     e: string,
     on: boolean,
     forwarded: boolean,
-    link_only: boolean, // The message's edits have only added or removed a link preview.
+    link_only: boolean, // Edits have changed only the link preview or imported links.
     users: listOf(string),
     video: boolean,
     group: boolean,
