@@ -28,7 +28,8 @@ static const struct command_option OPTIONS[] = {
      "Send requests to the app's server at URL, or over Socket Mode with `socket` (the default)",
      OPTION_TEXT(bot_options, to)},
     {"events", "LIST",
-     "Send only these events, named as in the app's manifest, such as app_mention,message.im "
+     "Send only these events, separated by commas: message.channels, message.groups, message.im, "
+     "message.mpim, app_mention, reaction_added or reaction_removed "
      "(default: all)",
      OPTION_CUSTOM(bot_options, events, events_set)},
     {"app", "BOT",

@@ -32,6 +32,11 @@ static void warn_unless_clickable(struct api_call *call, const struct app_reply 
 static bool read_content(struct api_call *call, struct app_reply *reply, json_t *content,
                          bool is_private)
 {
+    static const char *const LISTS[] = {"blocks", "attachments"};
+    for (size_t i = 0; i < ARRAY_COUNT(LISTS); i++)
+        if (json_member_slice(content, LISTS[i]).len > 0) /* slack_unquote could not parse it. */
+            api_warn(call, "argument_ignored",
+                     task_format(call->task, "%s is not a JSON array", LISTS[i]).data);
     int err = app_reply_read_tree(reply, content, call->incomplete);
     if (err == ERR_NOT_FOUND) return api_fail(call, "no_text", NULL);
     if (err != 0) return api_unavailable(call);
@@ -163,6 +168,22 @@ static bool post_ephemeral(struct api_call *call)
     return api_accept(call, sent, sent.status == 422 ? "user_not_in_channel" : "restricted_action");
 }
 
+static bool get_permalink(struct api_call *call)
+{
+    struct slice chat;
+    if (!api_find_chat(call, api_text(call, "channel"), &chat)) return false;
+    const json_t *event = find_target(call, chat, "message_ts");
+    if (event == NULL) return false;
+    struct buf *url = task_buf(call->task);
+    buf_append(url, call->site);
+    buf_str(url, "/#chat=");
+    buf_percent(url, chat, "-._");
+    buf_printf(url, "&s=%lld", (long long)slack_integer(event, "s"));
+    slack_set(call->result, "channel", chat);
+    slack_set(call->result, "permalink", buf_bytes(url));
+    return true;
+}
+
 static bool has_reacted(const json_t *event, struct slice emoji)
 {
     const json_t *reactions = json_object_get(event, "r");
@@ -216,6 +237,7 @@ const struct api_method API_CHAT_METHODS[] = {
     {"chat.update", update_message, CONTENT "metadata username ts reply_broadcast ", true},
     {"chat.delete", delete_message, " channel ts as_user ", true},
     {"chat.postEphemeral", post_ephemeral, CONTENT "user thread_ts ", true},
+    {"chat.getPermalink", get_permalink, " channel message_ts ", false},
     {"reactions.add", add_reaction, " channel timestamp name ", false},
     {"reactions.remove", remove_reaction, " channel timestamp name ", false},
     {0},

@@ -263,7 +263,26 @@ test('markup notifies, plain text does not, and a channel is shown by its name',
     assert.deepEqual((await sent({ text: '@channel', link_names: true })).mentions, ['@all']);
 });
 
+test('a permalink leads to the message', async () => {
+    const { ts } = await post();
+    const { permalink } = await api.chat.getPermalink({ channel: ops, message_ts: ts });
+    const { origin, hash } = new URL(permalink);
+    assert.deepEqual(
+        [origin, ...new URLSearchParams(hash.slice(1)).values()],
+        [cluster.origin(2), ops, `${seqOf(ts)}`],
+    );
+});
+
 test('an argument that has no effect gets a warning', async () => {
+    const malformed = await fetch(`${settings.SLACK_API_URL}chat.postMessage`, {
+        method: 'POST',
+        headers: {
+            authorization: `Bearer ${settings.SLACK_BOT_TOKEN}`,
+            'content-type': 'application/json',
+        },
+        body: JSON.stringify({ channel: ops, text: 'x', blocks: '[{oops' }),
+    });
+    assert.equal((await malformed.json()).warning, 'argument_ignored');
     const { warning, response_metadata } = await post({ icon_emoji: ':x:', unfurl_links: false });
     assert.equal(warning, 'argument_ignored');
     assert.deepEqual(response_metadata.messages, ['[WARN] Parley ignores the argument icon_emoji']);
