@@ -64,7 +64,7 @@ int ownership_may_adopt(struct task *task, const struct ownership *integration, 
         *why = "only a suspended bot can be adopted";
     } else if (kind == INTEGRATION_OUTGOING) {
         err = relay_may_own(task, &integration->target, user, &entitled);
-        if (!entitled) *why = "become an admin of the webhook's private channel first";
+        if (!entitled) *why = "become an admin of the webhook's channel first";
     }
     return err;
 }

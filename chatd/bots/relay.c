@@ -448,7 +448,7 @@ static void post_next(struct relay *relay)
 
 /* Read the next page of events. Returns ERR_REJECTED or ERR_NO_STREAM if the bot was removed from
  * the group, or the group is encrypted. Returns ERR_PERM while the webhook is suspended, which
- * includes that the group is private and the owner could otherwise keep reading it. */
+ * includes that its owner could not read the events in the group. */
 static int read_page(struct task *task, struct relay *relay)
 {
     struct slice bot = relay->to.bot, chat = relay->to.chat;
@@ -483,7 +483,8 @@ static int read_page(struct task *task, struct relay *relay)
                                        {TXN_IF_ABSENT, .key = slice_str(CHAT_ROSTER)},
                                        {TXN_IF_PRESENT, .key = db_name(task, CHAT_MEMBER, owner)}};
     events.checks = checks;
-    events.checks_count = owner.len > 0 && !rules.open ? CHECK_OWNER + 1 : CHECK_OWNER;
+    bool anyone_reads = rules.open && rules.history_all;
+    events.checks_count = owner.len > 0 && !anyone_reads ? CHECK_OWNER + 1 : CHECK_OWNER;
     err = db_query(task, &events);
     if (err == ERR_REJECTED && events.failed == CHECK_OWNER) return ERR_PERM;
     if (err == ERR_RESET) relay->lease.done = events.head.first - 1; /* Skip expired events. */
@@ -510,6 +511,18 @@ static int read_page(struct task *task, struct relay *relay)
     return 0;
 }
 
+/* A suspended webhook makes no requests, so it no longer counts as failing. */
+static void suspend(struct relay *relay)
+{
+    if (relay->lease.failing_ms != 0 && relay->lease.owner == relay->all->self &&
+        !relay->all->stopped) {
+        relay->lease.failing_ms = 0;
+        lease_write(relay, 0);
+    } else {
+        relay_idle(relay, SUSPENDED_MS);
+    }
+}
+
 static void read_events(struct task *task, void *arg)
 {
     struct relay *relay = arg;
@@ -526,7 +539,7 @@ static void read_events(struct task *task, void *arg)
     else if (err == ERR_REJECTED || err == ERR_NO_STREAM)
         delete_webhook(task, arg);
     else if (err == ERR_PERM)
-        relay_idle(arg, SUSPENDED_MS);
+        suspend(relay);
     else
         relay_idle(arg, err == 0 || err == ERR_RESET ? 0 : RETRY_MS);
 }

@@ -5,11 +5,14 @@
  * the server responds with 2xx, however long that takes. Only 410 ends the webhook. Delivery is at
  * least once, with an id that identifies duplicates (chatd/bots/signature.h). Only the front-end
  * that holds the webhook's lease delivers events, and raft/client/assignment.h decides which
- * front-end should take the lease. Format: HOOKS_TARGET is a struct relay_target. HOOKS_PROGRESS
- * has the lease's holder (u64), its expiry (u64), the last delivered event (varint), when
- * deliveries began to fail (u64), and from version 0.6 the HTTP status of the last failure
- * (varint). Thread: the worker's. Bounds: RELAYS_MAX webhooks, each with at most one task. The
- * undelivered events stay in the group's log, so a webhook that is behind costs only its position.
+ * front-end should take the lease.
+ *
+ * Format: HOOKS_TARGET is a struct relay_target. HOOKS_PROGRESS has the lease's holder (u64), its
+ *         expiry (u64), the last delivered event (varint), when deliveries began to fail (u64), and
+ *         from version 0.6 the HTTP status of the last failure (varint).
+ * Thread: the worker's.
+ * Bounds: RELAYS_MAX webhooks, each with at most one task. The undelivered events stay in the
+ *         group's log, so a webhook that is behind costs only its position.
  * Tests:  hooks_test, web_bolt_test. */
 #ifndef CHATD_BOTS_RELAY_H_
 #define CHATD_BOTS_RELAY_H_

@@ -29,7 +29,8 @@ int relay_decode(struct slice value, struct relay_target *out)
 }
 
 /* A member who joined after the webhook was created could otherwise receive the earlier events that
- * are still waiting. An admin gains nothing by that, because admins can share the history. */
+ * are still waiting. An admin gains nothing by that, because admins can share the history. That a
+ * group is open is not enough, because the events may be from when it was private. */
 int relay_may_own(struct task *task, const struct relay_target *to, struct slice user, bool *may)
 {
     struct item_view settings, item;
@@ -38,9 +39,9 @@ int relay_may_own(struct task *task, const struct relay_target *to, struct slice
     if (err == 0) err = db_get(task, to->chat, KEY(CHAT_MEMBER, user), &item);
     if (err != 0) return err;
     struct chat_rules rules = chat_rules_of(task_copy(task, settings.value).data);
-    *may = rules.open ||
-           (member_decode(item.value, &member) == 0 &&
-            (rules.history_all || member.joined <= to->from || member.role >= ROLE_ADMIN));
+    *may = member_decode(item.value, &member) == 0
+               ? rules.history_all || member.joined <= to->from || member.role >= ROLE_ADMIN
+               : rules.open && rules.history_all;
     return 0;
 }
 

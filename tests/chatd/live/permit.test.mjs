@@ -402,7 +402,7 @@ test('an outgoing webhook waits for a new owner who can read the channel', LIMIT
             key: path,
             title: `Hooked ${path}`,
             users: ['leaver'],
-            settings: path === '/open' ? { join: 'open' } : {},
+            settings: path === '/open' ? { join: 'open', history: 'all' } : {},
         });
         await stayer.ask('chat.role', { c, users: ['leaver'], role: 'admin' });
         const url = `http://127.0.0.1:${server.address().port}${path}`;
@@ -412,22 +412,47 @@ test('an outgoing webhook waits for a new owner who can read the channel', LIMIT
         await stayer.ask('chat.kick', { c, users: ['leaver'] });
         await stayer.say(c, 'after');
         if (path === '/invite') {
-            await stayer.ask('chat.add', { c, users: ['leaver'] }); // Without the history.
-            const listed = await stayer.ask('integrations', {
-                kind: 'outgoing',
-                owners: ['leaver'],
-            });
-            assert.deepEqual(
-                listed.integrations.map((each) => [each.u, each.suspended, each.adoptable]),
-                [[u, true, true]],
-            );
-            assert.equal(await leaver.status('bot.adopt', { user: u }), 403);
+            // None of these changes lets the owner read the waiting message.
+            for (const [op, fields] of [
+                ['chat.add', { users: ['leaver'] }],
+                ['chat.set', { settings: { join: 'open' } }],
+                ['chat.kick', { users: ['leaver'] }],
+            ]) {
+                await stayer.ask(op, { c, ...fields });
+                const listed = await stayer.ask('integrations', {
+                    kind: 'outgoing',
+                    owners: ['leaver'],
+                });
+                assert.deepEqual(
+                    listed.integrations.map((each) => [each.u, each.suspended, each.adoptable]),
+                    [[u, true, true]],
+                    op,
+                );
+                assert.equal(await leaver.status('bot.adopt', { user: u }), 403);
+            }
             assert.ok(!received.includes('after'));
             assert.deepEqual(await stayer.ask('bot.adopt', { user: u }), { u });
             await stayer.say(c, 'adopted');
         }
         await until('nothing was lost', () => received.includes('after'));
     }
+});
+
+test('a suspended webhook is no longer reported as failing', LIMIT, async (t) => {
+    const server = http.createServer((request, reply) => reply.writeHead(503).end());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close().closeAllConnections());
+    const [viewer, quitter] = [cluster.user('stayer'), cluster.user('quitter')];
+    for (const { id } of [viewer, quitter]) await cluster.parley('user', 'role', id, 'admin');
+    const c = await group(quitter, []);
+    const url = `http://127.0.0.1:${server.address().port}/`;
+    await quitter.ask('webhook.add', { c, name: 'Broken', url });
+    await quitter.say(c, 'hello');
+    const filter = { kind: 'outgoing', owners: ['quitter'] };
+    const failing = async () => (await viewer.ask('integrations', filter)).integrations[0].failing;
+    await until('it fails', failing);
+    await cluster.parley('user', 'role', 'quitter', 'member');
+    await until('it is only suspended', async () => !(await failing()));
 });
 
 test('blocking a stranger grants neither presence nor notes', LIMIT, async () => {
