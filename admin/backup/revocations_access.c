@@ -11,6 +11,7 @@
 #include "chatd/accounts/login.h"
 #include "chatd/admin/user_state.h"
 #include "chatd/bots/membership.h"
+#include "chatd/bots/relay.h"
 #include "chatd/db/accounts/sso_link.h"
 #include "chatd/db/directory.h"
 #include "chatd/db/user_codec.h"
@@ -229,7 +230,8 @@ static int namespaces_merge(struct merge *merge)
 
 /* If a bot got a new owner after the backup, repeat what bot.adopt did: restrict the bot to the
  * history that its new owner can read. Do this before writing the new owner, or a rerun of an
- * interrupted restore would see no change of owner.
+ * interrupted restore would see no change of owner. An outgoing webhook stays in its group, and is
+ * suspended while its new owner cannot read the events (relay_may_own).
  *
  * In a version 2 revocations file, the bot's REVOKED_MEMBER entries restrict its history too,
  * regardless of its current owner. */
@@ -242,8 +244,13 @@ static int adoption_redo(struct task *task, const struct revocation *one,
         !pair_find(&one->bytes, slice_str(USER_BOT), &now) || slice_equal(then.value, now.value) ||
         pair_find(restored, slice_str(USER_HOOK), &hook))
         return 0;
+    struct item_view item;
+    struct relay_target target;
     int err = bot_owner_decode(now.value, &owner);
-    return err != 0 || owner.len == 0 ? err : bot_hide_history(task, bot, owner);
+    if (err != 0 || owner.len == 0) return err;
+    err = db_get(task, slice_str(HOOKS_STREAM), db_name(task, HOOKS_TARGET, bot), &item);
+    if (err != 0 || (relay_decode(item.value, &target) == 0 && target.bot.len == 0)) return err;
+    return bot_hide_history(task, bot, owner);
 }
 
 /* Bump the profile version and update the user directory, which shows who is deactivated. */
