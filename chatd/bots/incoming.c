@@ -22,6 +22,7 @@
 #include "chatd/proto/json.h"
 #include "chatd/rpc/rpc.h"
 #include "chatd/slack/body.h"
+#include "chatd/slack/convert.h"
 #include "log/base/bytes.h"
 #include "log/base/pack.h"
 
@@ -124,7 +125,8 @@ static void send_attempt(struct env_timer *timer)
 }
 
 /* If the outcome of the send is unknown, retry it, so that the client gets a definite answer. The
- * retry uses the same idempotency key, so the message is not posted twice. */
+ * retry uses the same idempotency key, so the message is not posted twice. A conflict on a key that
+ * this front-end chose means that an earlier request posted the same long text in another form. */
 static void send_done(struct internal_request *internal, const struct reply *reply)
 {
     struct hook_request *hook = CONTAINER_OF(internal, struct hook_request, send);
@@ -132,7 +134,7 @@ static void send_done(struct internal_request *internal, const struct reply *rep
     hook->in_doubt |= reply->status == 504;
     if (temporary && hook->attempts_count < ATTEMPTS_MAX && !hook->worker->stop.under_way)
         env_timer_start(hook->worker->env, &hook->retry, RETRY_MS);
-    else if (reply->status == 200)
+    else if (reply->status == 200 || (reply->status == 409 && hook->number != 0 && hook->in_doubt))
         finish(hook, 200, "ok");
     else if (reply->status == 403 || reply->status == 423)
         finish(hook, 403, "action_prohibited");
@@ -155,7 +157,8 @@ static void send_start(struct hook_request *hook, struct slice text, struct slic
                     buf_bytes(&hook->message.name));
     if (media.len > 0) out_key_raw(&hook->fields, "media", media);
     out_key_bool(&hook->fields, "keep_unread", false); /* A webhook never reads. */
-    slack_write_mentions(&hook->message, find_item(rows, slice_str(USER_HOOK_MENTIONS)).key.len > 0, &hook->fields);
+    slack_write_mentions(&hook->message, find_item(rows, slice_str(USER_HOOK_MENTIONS)).key.len > 0,
+                         &hook->fields);
     out_object_end(&hook->fields);
     release_input(hook);
     env_timer_init(&hook->retry, send_attempt);
@@ -174,13 +177,21 @@ static void attach_and_send(struct task *task, void *arg)
         finish(hook, 503, "try_again");
 }
 
+/* If no task can be spared, truncate the text, because many senders never retry. A request that may
+ * be a retry is refused instead, because it must send the same message as the first attempt. */
 static void start_attaching(struct hook_request *hook)
 {
     struct scheduler *scheduler = &hook->worker->scheduler;
-    if (scheduler_is_crowded(scheduler))
-        finish(hook, 503, "try_again");
-    else
+    if (!scheduler_is_crowded(scheduler)) {
         task_start(task_create(scheduler), attach_and_send, hook);
+    } else if (hook->number == 0 || hook->in_doubt) {
+        finish(hook, 503, "try_again");
+    } else {
+        struct buf text = {0};
+        markdown_convert(buf_bytes(&hook->message.text), SLACK_TEXT_BYTES_MAX, &text);
+        send_start(hook, buf_bytes(&text), slice_str(""));
+        buf_free(&text);
+    }
 }
 
 /* Convert the body into hook->message. If there is nothing to post, respond and return false. */

@@ -15,14 +15,18 @@
 enum { EXCERPT_BYTES_MAX = 1000 };
 
 /* Count the file toward the daily bytes of the bot or, as for its messages, of a webhook's owner.
- * Otherwise each new webhook would give its owner another file quota. */
-static int charge(struct task *task, struct worker *worker, struct slice bot, size_t bytes)
+ * Otherwise each new webhook would give its owner another file quota. A file that is already stored
+ * costs nothing, so that a retry sends the same message. */
+static int charge(struct task *task, struct worker *worker, struct slice bot, struct slice id)
 {
+    struct file file;
+    int err = file_read(task, id, &file);
+    if (err != 0 || file.done) return err;
     struct permit *permit = task_alloc(task, sizeof(*permit));
-    int err = permit_await(task, permit, worker, bot);
+    err = permit_await(task, permit, worker, bot);
     if (err != 0) return err;
     struct slice payer = permit->owner.group[0] != '\0' ? slice_str(permit->owner.id) : bot;
-    return quota_bytes(worker, payer, bytes, &(struct fault){0}) ? 0 : ERR_PERM;
+    return quota_bytes(worker, payer, file.size, &(struct fault){0}) ? 0 : ERR_PERM;
 }
 
 /* Create the file, or find it again, with file.new. Returns ERR_PERM if that is refused. */
@@ -95,8 +99,8 @@ int long_text_attach(struct task *task, struct worker *worker, struct long_text 
     struct buf *content = task_buf(task), *text = task_buf(task);
     struct slice id;
     markdown_unescape(message->text, content);
-    int err = charge(task, worker, message->bot, content->len);
-    if (err == 0) err = create(task, worker, message, buf_bytes(content), &id);
+    int err = create(task, worker, message, buf_bytes(content), &id);
+    if (err == 0) err = charge(task, worker, message->bot, id);
     if (err == 0) err = RETRY_CONFLICTS(task, complete(task, worker, id, buf_bytes(content)));
     if (err != 0 && err != ERR_PERM) return err;
 

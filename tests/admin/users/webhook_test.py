@@ -114,14 +114,14 @@ class Curl(unittest.TestCase):
         ALICE.do("chat.role", c=hook.chat, users=[hook.messages()[0]["u"]], role="admin")
         self.assertEqual(until(lambda: hook.shell(post) == "ok "), True)
 
-    def test_mentions_notify_only_if_the_webhook_may_mention(self):
+    def test_plain_mentions_notify_only_if_the_webhook_allows_them(self):
         quiet, allowed = Webhook("quiet"), Webhook("allowed", "--mentions")
         # Above 100 members, ordinary members may not mention everyone.
         ALICE.do("chat.add", c=allowed.chat, users=[f"user{i}" for i in range(100)])
         for hook in quiet, allowed:
             body = {"text": "`@here` <@alice> " + "word " * 4000 + "@channel"}
             self.assertEqual(request(hook.url, json.dumps(body).encode())[2], b"ok")
-        self.assertNotIn("ment", quiet.messages()[0])
+        self.assertEqual(quiet.messages()[0]["ment"], ["alice"])
         self.assertEqual(allowed.messages()[0]["ment"], ["alice", "@all"])
 
 

@@ -113,6 +113,26 @@ test('an adopted webhook is charged to its new owner', LIMIT, async (t) => {
     assert.equal(await post((await heir.ask('bot.adopt', { user: hook.u, c })).path), 200);
 });
 
+test("a webhook's long text is charged once if it is repeated", LIMIT, async (t) => {
+    const wordy = cluster.user('wordy');
+    const c = await group(wordy);
+    const { path } = await wordy.ask('hook.new', { c, name: 'Logs' });
+    await secondFront(t, ['--limit-message-bytes', '150000']);
+    for (const key of ['a', 'a', 'b']) {
+        const reply = await fetch(cluster.origin(2) + path, {
+            method: 'POST',
+            headers: { 'Idempotency-Key': key },
+            body: JSON.stringify({ text: `${key} word\n`.repeat(14000) }),
+        });
+        assert.equal(reply.status, 200);
+    }
+    const messages = (await wordy.ask('hist', { c })).ev.filter(({ k }) => k === 'msg');
+    assert.deepEqual(
+        messages.map(({ b }) => b.text.split('\u2026 ').at(-1)),
+        ['(the full text is attached)', '(message truncated)'],
+    );
+});
+
 /* Starts a password change in a second browser, and returns once its second hash waits for the work
  * budget. A slow machine refills the budget during the first hash, so this then tries a smaller one. */
 async function throttledPasswordChange(t) {
