@@ -268,16 +268,29 @@ test('a new webhook comes with a command that posts a message', async () => {
     await act('Builds', 'Remove', 'Remove');
 });
 
-test('deactivating a user lists their webhook, and offers to replace its URL', async () => {
+test('deactivating a user lists their integrations, and offers to take them over', async () => {
     const leaver = cluster.user('user22');
     const { c } = await leaver.ask('chat.new', { key: 'ci', title: 'ci', users: [boss.id] });
     await leaver.ask('chat.role', { c, users: [boss.id], role: 'admin' });
     const hooks = [];
     for (const name of ['Nightly', 'Weekly']) hooks.push(await leaver.ask('hook.new', { c, name }));
+    // Only administrators own working bots, and they must be demoted before they are deactivated.
+    await cluster.parley('user', 'role', 'u/user22', 'admin');
+    await leaver.ask('bot.add', { name: 'Reader' });
+    await leaver.ask('webhook.add', { c, name: 'Archive', url: `${cluster.origin()}/healthz` });
+    assert.equal(await boss.status('user.deactivate', { user: leaver.id }), 403);
+    await cluster.parley('user', 'role', 'u/user22', 'member');
     await openTab('People');
     await act('Colleague 122', 'Deactivate');
     await dialog().getByText('Keeps working').first().waitFor();
     await check('deactivate-integrations');
+    await press('Take ownership: Archive');
+    await press('Take ownership');
+    await page.getByText('Archive', { exact: true }).waitFor({ state: 'detached' });
+    await press('Take ownership: Reader');
+    await press('Take ownership');
+    await page.getByLabel('Token', { exact: true }).waitFor();
+    await page.keyboard.press('Escape');
     await press('Replace URL: Nightly');
     await press('Replace URL');
     const url = await page.getByLabel('Link', { exact: true }).inputValue();
@@ -288,6 +301,13 @@ test('deactivating a user lists their webhook, and offers to replace its URL', a
     const post = async (to) => (await fetch(to, { method: 'POST', body: '{"text":"x"}' })).status;
     const urls = [url, ...hooks.map(({ path }) => cluster.origin() + path)];
     assert.deepEqual(await Promise.all(urls.map(post)), [200, 404, 200]);
+    for (const kind of ['bot', 'outgoing']) {
+        const { integrations } = await boss.ask('integrations', { kind, owners: [boss.id] });
+        assert.deepEqual(
+            integrations.map(({ suspended }) => suspended),
+            [false],
+        );
+    }
 });
 
 test('a reported message is deleted', async () => {
