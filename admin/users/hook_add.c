@@ -21,8 +21,8 @@ static const struct command_option OPTIONS[] = {
     {"to", "URL", "Create an outgoing webhook, which posts the channel's events to URL",
      OPTION_TEXT(bot_options, to)},
     {"format", "FORMAT",
-     "Accept this format: slack, markdown or github (default: slack). With --to, send this format: "
-     "parley or slack (default: parley)",
+     "Accept this format: slack, markdown or github. With --to, send this format: parley or slack "
+     "(default: slack, or parley with --to)",
      OPTION_CUSTOM(bot_options, slack, format_set)},
     BOT_APP_OPTION,
     {"mentions", NULL, "Let plain text such as @channel in an incoming webhook's messages notify",

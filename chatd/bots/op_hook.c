@@ -222,7 +222,8 @@ const struct op_row HOOK_OPS[] = {
                   "`markdown` or `github`",
                   CHOICES(HOOK_FORMAT_NAMES)),
          OPTIONAL("mentions", BOOL,
-                  "`true`: mentions in its messages, such as `@channel`, notify people")),
+                  "`true`: plain text such as `@channel` notifies people too. Explicit mentions "
+                  "always do")),
      .answers =
          FIELDS(ALWAYS("u", "user",
                        "the webhook's bot; removing this bot from the group disables the webhook"),

@@ -687,7 +687,8 @@ static const struct option OPTIONS[] = {
     {"limit-webhooks", "N", "limit webhooks created per user per day; 0: no limit (default: 250)",
      set_limit_webhooks},
     {"limit-message-bytes", "BYTES",
-     "limit bytes written per user per day, excluding files; 0: no limit (default: 1073741824)",
+     "limit bytes written per user per day, excluding files other than a bot's message.txt; 0: no "
+     "limit (default: 1073741824)",
      set_limit_message_bytes},
     {.help = "Resources and monitoring"},
     {"workers", "1-64",

@@ -57,7 +57,8 @@ static void notify_channel(struct task *task, struct slice chat, const char *nam
         body, "text",
         task_format(task,
                     "The integration `%s` is suspended, because its owner lost access. An "
-                    "administrator can resume it with \"Take ownership\".",
+                    "administrator can resume it with \"Take ownership\". For an incoming webhook, "
+                    "that takes an admin of this channel instead.",
                     name));
     out_object_end(body);
     notice_encode(payload, slice_str("operator"), buf_bytes(body));

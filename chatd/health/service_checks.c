@@ -183,8 +183,8 @@ void check_bot_suspended(const struct health_facts *facts, struct buf *lines)
                    "%s" END_OF_SUBJECT
                    "the bot or webhook `%s` is suspended, because its owner lost "
                    "access" ADVICE
-                   "Take ownership of it under Admin > Integrations, or run `parley "
-                   "bot remove %s`\n",
+                   "Take ownership of it under Admin > Integrations (for an incoming webhook, ask "
+                   "an admin of its channel), or run `parley bot remove %s`\n",
                    id, (const char *)json_slice(name).data, id);
     }
 }

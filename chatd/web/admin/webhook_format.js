@@ -36,7 +36,7 @@ export function formatFields() {
                 ? nothing
                 : html`<label class="check">
                       <input type="checkbox" role="switch" @change=${toggle} />
-                      <span>${t('Allow mentions such as @channel')}</span>
+                      <span>${t('Treat plain text such as @channel as a mention')}</span>
                   </label>`,
         ];
     };

@@ -73,7 +73,6 @@ export default {
     'All': 'الكل',
     'All actions': 'كل الإجراءات',
     'All messages': 'كل الرسائل',
-    'Allow mentions such as @channel': 'السماح بالإشارات مثل @channel',
     'Allow posting': 'السماح بالنشر',
     'Allowed users to see everyone': 'سمح للمستخدمين برؤية الجميع',
     'Already emailed': 'سبقت مراسلتهم',
@@ -305,6 +304,7 @@ export default {
     'To use encryption, finish setting up your recovery key.':
         'لاستخدام التشفير، أكمل إعداد مفتاح الاسترداد.',
     'To use encryption, unlock this device.': 'لاستخدام التشفير، افتح قفل هذا الجهاز.',
+    'Treat plain text such as @channel as a mention': 'اعتبار النص العادي مثل @channel إشارة',
     'Turning on encryption\u2026': 'جارٍ تفعيل التشفير…',
     'Undo': 'تراجع',
     'Visible to members': 'ظاهرة للأعضاء',

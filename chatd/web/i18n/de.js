@@ -77,7 +77,6 @@ export default {
     'All': 'Alle',
     'All actions': 'Alle Aktionen',
     'All messages': 'Alle Nachrichten',
-    'Allow mentions such as @channel': 'Erwähnungen wie @channel erlauben',
     'Allow posting': 'Posten erlauben',
     'Allowed users to see everyone': 'Hat festgelegt, dass Benutzer alle Personen sehen',
     'Already emailed': 'Bereits angeschrieben',
@@ -310,6 +309,8 @@ export default {
         'Schließe die Einrichtung deines Wiederherstellungsschlüssels ab, um Verschlüsselung zu nutzen.',
     'To use encryption, unlock this device.':
         'Entsperre dieses Gerät, um Verschlüsselung zu nutzen.',
+    'Treat plain text such as @channel as a mention':
+        'Reinen Text wie @channel als Erwähnung behandeln',
     'Turning on encryption\u2026': 'Verschlüsselung wird aktiviert…',
     'Undo': 'Rückgängig',
     'Visible to members': 'Für Mitglieder sichtbar',

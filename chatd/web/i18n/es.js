@@ -75,7 +75,6 @@ export default {
     'All': 'Todo',
     'All actions': 'Todas las acciones',
     'All messages': 'Todos los mensajes',
-    'Allow mentions such as @channel': 'Permitir menciones como @channel',
     'Allow posting': 'Permitir publicar',
     'Allowed users to see everyone': 'Permitió que los usuarios vean a todo el mundo',
     'Already emailed': 'Correo ya enviado',
@@ -304,6 +303,8 @@ export default {
     'To use encryption, finish setting up your recovery key.':
         'Para usar el cifrado, termina de configurar tu clave de recuperación.',
     'To use encryption, unlock this device.': 'Para usar el cifrado, desbloquea este dispositivo.',
+    'Treat plain text such as @channel as a mention':
+        'Tratar texto simple como @channel como mención',
     'Turning on encryption\u2026': 'Activando el cifrado…',
     'Undo': 'Deshacer',
     'Visible to members': 'Visibles para los miembros',

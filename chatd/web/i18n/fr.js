@@ -76,7 +76,6 @@ export default {
     'All': 'Tout',
     'All actions': 'Toutes les actions',
     'All messages': 'Tous les messages',
-    'Allow mentions such as @channel': 'Autoriser les mentions comme @channel',
     'Allow posting': 'Autoriser à publier',
     'Allowed users to see everyone': 'A autorisé les utilisateurs à voir tout le monde',
     'Already emailed': 'E-mail déjà envoyé',
@@ -308,6 +307,8 @@ export default {
         'Pour utiliser le chiffrement, terminez la configuration de votre clé de récupération.',
     'To use encryption, unlock this device.':
         'Pour utiliser le chiffrement, déverrouillez cet appareil.',
+    'Treat plain text such as @channel as a mention':
+        'Traiter le texte brut tel que @channel comme une mention',
     'Turning on encryption\u2026': 'Activation du chiffrement…',
     'Undo': 'Annuler',
     'Visible to members': 'Visibles par les membres',

@@ -75,7 +75,6 @@ export default {
     'All': 'すべて',
     'All actions': 'すべての操作',
     'All messages': 'すべてのメッセージ',
-    'Allow mentions such as @channel': '@channel などのメンションを許可',
     'Allow posting': '投稿を許可',
     'Allowed users to see everyone': 'ユーザーに全員が表示されるようにしました',
     'Already emailed': '送信済み',
@@ -305,6 +304,8 @@ export default {
         '暗号化を使うには、復元キーの設定を完了してください。',
     'To use encryption, unlock this device.':
         '暗号化を使うには、このデバイスのロックを解除してください。',
+    'Treat plain text such as @channel as a mention':
+        '@channel などのプレーンテキストをメンションとして扱う',
     'Turning on encryption\u2026': '暗号化をオンにしています…',
     'Undo': '元に戻す',
     'Visible to members': 'メンバーに表示',

@@ -238,7 +238,7 @@ test('a tool writes into a group by a link; a command that is not there is no me
     await zoe.getByRole('button', { name: 'Members' }).click();
     await zoe.getByRole('button', { name: 'Add a webhook' }).click();
     await zoe.getByLabel('Webhook name').fill('Monitoring');
-    await zoe.getByLabel('Allow mentions such as @channel').check();
+    await zoe.getByLabel('Treat plain text such as @channel as a mention').check();
     await zoe.getByRole('button', { name: 'Create link' }).click();
     await zoe.locator('dialog').getByRole('button', { name: 'Copy' }).waitFor();
     assert.equal(await zoe.getByRole('button', { name: 'Create link' }).count(), 0, 'only once');
