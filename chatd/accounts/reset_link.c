@@ -105,6 +105,15 @@ int reset_link_create(struct task *task, struct reset_link *link)
     return err != 0 ? err : audit_close(audit, store_link(task, link));
 }
 
+int reset_link_delete(struct task *task, const struct reset_link *link)
+{
+    struct slice user, secret;
+    if (!cookie_read(link->code, &user, &secret)) return 0;
+    struct db_txn *txn = account_txn(task, user);
+    db_drop(txn, link_key(task, link, secret));
+    return db_commit(txn);
+}
+
 int reset_link_redeem(struct task *task, struct slice code, struct reset_link *link,
                       struct db_txn **txn)
 {

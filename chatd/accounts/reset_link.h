@@ -43,6 +43,10 @@ struct reset_link {
  * - ERR_BUSY for an emailed link if the account already has RESETS_MAX links. */
 MUST_CHECK int reset_link_create(struct task *task, struct reset_link *link);
 
+/* Delete a link from reset_link_create that never reached its user, so that it does not count
+ * toward RESETS_MAX. It does nothing if `code` is not set. */
+MUST_CHECK int reset_link_delete(struct task *task, const struct reset_link *link);
+
 /* Validate a reset code. To redeem a RESET_LINKING code, set link->kind first. Fill in `user`,
  * `by`, `factor` and `until_ms` of *link. *txn receives a transaction that deletes all of the
  * user's links, and commits only if this link is still valid. Returns ERR_NOT_FOUND if the code is

@@ -33,18 +33,18 @@ struct user_list {
 };
 
 /* Apply the part of the filter that the checks in op_admin_users cannot express. */
-static bool passes_filter(size_t filter, const struct person_view *user)
+static bool passes_filter(size_t filter, const struct person_view *user, int64_t now_ms)
 {
     if (filter != FILTER_NEVER_LOGGED_IN && filter != FILTER_NO_ADDRESS) return true;
-    return user->joined_ms > 0 && !user->off && user->seen_ms == 0 &&
-           (filter == FILTER_NEVER_LOGGED_IN || user->address == NULL);
+    return user->joined_ms > 0 && !user->off && !person_is_expired_guest(user, now_ms) &&
+           user->seen_ms == 0 && (filter == FILTER_NEVER_LOGGED_IN || user->address == NULL);
 }
 
 static void write_user(struct user_list *list, const struct person_view *user)
 {
     struct rpc *rpc = list->rpc;
     struct buf *out = rpc->reply;
-    if (!passes_filter(arg_choice(rpc->args, "filter"), user)) return;
+    if (!passes_filter(arg_choice(rpc->args, "filter"), user, env_wall_ms(rpc->task->env))) return;
     bool wanted = !arg_flag(rpc->args, "no_factor");
     if (!wanted && list->err == 0) list->err = person_lacks_factor(rpc->task, user, &wanted);
     if (!wanted) return;

@@ -1,8 +1,8 @@
 /* chatd/admin/op_welcome.c -- user.welcome, which emails a user who has never logged in.
  *
  * The request records the email, sends it, and waits for the mail server. Of concurrent requests,
- * only the one that writes the record sends. The record is removed again only if the email was
- * certainly not sent, so a crash can lose an email but cannot duplicate it.
+ * only the one that writes the record sends. The record and the password link are removed again
+ * only if the email was certainly not sent, so a crash can lose an email but cannot duplicate it.
  * Tests: tests/web/auth/admission.test.mjs. */
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/email.h"
@@ -13,10 +13,7 @@
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 
-enum {
-    SMTP_CLOSING = 421,       /* This reply is about the server, whatever the stage. */
-    THROTTLED_MS = 60 * 1000, /* Mail providers limit the emails per minute. */
-};
+enum { THROTTLED_MS = 60 * 1000 }; /* Mail providers limit the emails per minute. */
 
 struct welcome_email {
     struct rpc *rpc;
@@ -25,6 +22,7 @@ struct welcome_email {
     struct org_profile org;
     struct item_view earlier; /* USER_WELCOMED before this request. */
     bool by_sso, by_ldap;     /* How the user logs in. With neither, they choose a password. */
+    struct reset_link link;
     enum smtp_outcome outcome;
     struct smtp_result result;
 };
@@ -33,8 +31,7 @@ struct welcome_email {
 static const char *reason_to_skip(const struct welcome_email *email)
 {
     const struct person_view *person = email->person;
-    int64_t now_ms = env_wall_ms(email->rpc->task->env);
-    if (person->off || (person->guest_until_ms != 0 && person->guest_until_ms <= now_ms))
+    if (person->off || person_is_expired_guest(person, env_wall_ms(email->rpc->task->env)))
         return "deactivated";
     if (person->seen_ms != 0) return "logged_in";
     if (person->address == NULL) return "no_address";
@@ -62,25 +59,26 @@ static int choose_login_method(struct welcome_email *email)
 }
 
 /* Returns ERR_NOT_FOUND if the user's login is no longer the address. */
-static int write_password_link(const struct welcome_email *email, const char *page,
-                               struct buf *text)
+static int write_password_link(struct welcome_email *email, const char *page, struct buf *text)
 {
     struct task *task = email->rpc->task;
-    struct reset_link link = {.kind = RESET_FIRST, .user = email->user};
+    struct reset_link *link = &email->link;
+    *link = (struct reset_link){.kind = RESET_FIRST, .user = email->user};
     char login[LOGIN_STREAM_BYTES];
-    int err = login_resolve(task, slice_str(email->person->address), login, &link.login);
-    if (err == 0) err = reset_link_create(task, &link);
+    int err = login_resolve(task, slice_str(email->person->address), login, &link->login);
+    if (err == 0) err = reset_link_create(task, link);
+    link->login = (struct slice){0}; /* It points to this function's stack. */
     if (err != 0) return err;
     buf_printf(text,
                "Use this link to choose a password. It works once and expires in 7 days:\n\n"
                "%s/#reset=%s\n\n"
                "Your login is %s.\n"
                "If the link has expired, request a new one on the login page.\n",
-               page, (const char *)link.code.data, email->person->address);
+               page, (const char *)link->code.data, email->person->address);
     return 0;
 }
 
-static int write_text(const struct welcome_email *email, struct buf *text)
+static int write_text(struct welcome_email *email, struct buf *text)
 {
     const char *page = email->rpc->worker->front->config->origins[0];
     buf_append(text, email->org.name.len > 0 ? email->org.name : slice_str("Your organization"));
@@ -104,8 +102,8 @@ static int refuse_unsent(struct rpc *rpc, const struct smtp_result *result)
 {
     struct fault fault = {0};
     bool about_address = result->stage == SMTP_ADDRESS ||
-                         (result->stage == SMTP_RECIPIENT && result->code != SMTP_CLOSING);
-    bool throttled = !about_address && result->code / 100 == 4;
+                         (result->stage == SMTP_RECIPIENT && result->code / 100 == 5);
+    bool throttled = result->code / 100 == 4;
     (void)fault_set(&fault,
                     about_address ? FAULT_FIELD
                     : throttled   ? FAULT_RATE
@@ -157,6 +155,7 @@ static int record_and_deliver(struct welcome_email *email)
     db_if_equals(txn, key, buf_bytes(record));
     db_set_or_drop(txn, key, email->earlier.value);
     (void)!db_commit(txn); /* If this fails too, the administrator can still use `again`. */
+    (void)!reset_link_delete(task, &email->link);
     return err;
 }
 

@@ -33,6 +33,10 @@ static inline bool person_is_unconfirmed(const struct person_view *person, int64
 {
     return !person->ldap && person->confirmed_until_ms != 0 && person->confirmed_until_ms <= now_ms;
 }
+static inline bool person_is_expired_guest(const struct person_view *person, int64_t now_ms)
+{
+    return person->guest_until_ms != 0 && person->guest_until_ms <= now_ms;
+}
 
 /* Read the details of `count` users. The caller sets the `id` of each element of `people`. */
 MUST_CHECK int people_read(struct task *task, struct person_view *people, unsigned count);

@@ -7,7 +7,8 @@ import { html, live, nothing, t, tn, toast, whyNot } from './console_kit.js';
 /** @import { Account } from '../../js/users/admin.js' */
 
 const NAMES_MAX = 3;
-const REFUSED = [403, 422]; // Any other error would hit the remaining people too.
+// Any other error would hit the remaining people too. A lasting 429 can be one person's full mailbox.
+const REFUSED = [403, 422, 429];
 const TRIES_MAX = 5;
 
 export class Selection {

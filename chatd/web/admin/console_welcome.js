@@ -10,6 +10,10 @@ import { attempt } from './console_parts.js';
 /** @param {Account} user */
 const neverLoggedIn = ({ active, joined, seen }) => active && Boolean(joined) && !seen;
 
+/** A guest whose access has ended cannot log in. @param {App} app @param {Account} user */
+const mayWelcome = ({ client }, user) =>
+    neverLoggedIn(user) && (user.guest_until ?? Infinity) > client.now();
+
 /** The line below the user's name. @param {Account} user */
 export function welcomeNote(user) {
     if (!neverLoggedIn(user)) return '';
@@ -40,7 +44,7 @@ export function welcomeAction(app, user) {
         );
     };
     const label = again ? t('Resend welcome email') : t('Send welcome email');
-    return neverLoggedIn(user) && !user.no_address && { label, act: attempt(app, send) };
+    return mayWelcome(app, user) && !user.no_address && { label, act: attempt(app, send) };
 }
 
 /**
@@ -49,7 +53,7 @@ export function welcomeAction(app, user) {
  */
 export async function welcomeUsers(app, selection, users) {
     requireEmail(app);
-    const missing = users.filter(neverLoggedIn);
+    const missing = users.filter((user) => mayWelcome(app, user));
     const due = missing.filter(({ no_address, welcomed }) => !no_address && !welcomed);
     const counts = [
         [t('Never logged in'), missing.length],

@@ -443,12 +443,15 @@ test('a deactivated user is erased after typing their name', async () => {
 });
 
 test('everyone who has never logged in gets one welcome email, and stays listed', async (t) => {
-    const users = ['new1', 'new2', 'new3', 'new4'].map((username, at) => ({
+    const users = ['new0', 'new1', 'new2', 'new3', 'new4', 'new5'].map((username, at) => ({
         type: 'user',
-        user: { username, email: at < 3 ? `${username}@example.org` : undefined },
+        user: { username, email: at !== 4 ? `${username}@example.org` : undefined },
     }));
     const lines = [{ type: 'version', version: 1 }, ...users].map((line) => JSON.stringify(line));
     await cluster.parley('import', await cluster.file('export.jsonl', `${lines.join('\n')}\n`));
+    const [{ u: guest }] = (await boss.ask('admin.users', { q: 'new5' })).users;
+    const end = Date.now() + 1500;
+    await boss.ask('user.role', { user: guest, rank: 'guest', guest_until: end });
     await openTab('People');
     await page.getByRole('searchbox', { name: 'Search by name' }).fill('');
     await choose('Filter', 'Never logged in');
@@ -458,23 +461,43 @@ test('everyone who has never logged in gets one welcome email, and stays listed'
     const [{ u: user }] = (await boss.ask('admin.users', { q: 'new1' })).users;
     await assert.rejects(boss.ask('user.welcome', { user }), /does not send email/);
 
-    const onRcptTo = ({ address }, _, done) =>
-        done(address.startsWith('new2') && new Error('unknown'));
+    const refusals = { 'new0@example.org': 452, 'new2@example.org': 550 };
+    const refused = [];
+    const onRcptTo = ({ address }, _, done) => {
+        const responseCode = refusals[address];
+        if (responseCode) refused.push(responseCode);
+        done(responseCode && Object.assign(new Error('refused'), { responseCode }));
+    };
     const mailbox = await Mailbox.open({ onRcptTo });
     t.after(() => mailbox.close());
     await cluster.stopFront(1);
     const mail = ['--mail', `smtp://127.0.0.1:${mailbox.port}`, '--mail-from', 'chat@example.org'];
     await cluster.startFront(1, ['--web', program('web'), ...mail]);
+    await until("the end of the guest's access", () => Date.now() > end);
     await page.reload();
+    // Skip the minute that the console waits after each 452.
+    await page.evaluate(() => {
+        const later = setTimeout;
+        globalThis.setTimeout = (run, ms, ...rest) => later(run, ms === 60_000 ? 0 : ms, ...rest);
+    });
+    await page.getByRole('searchbox', { name: 'Search by name' }).fill('new5');
+    await row('new5').getByRole('checkbox').check();
+    await press('Actions');
+    await page.getByRole('menuitem', { name: 'Send welcome email' }).click();
+    await dialog().getByText('There is nobody left to email.').waitFor();
+    await page.keyboard.press('Escape');
+    await page.getByRole('searchbox', { name: 'Search by name' }).fill('');
     await choose('Filter', 'Never logged in');
     await row('new4').waitFor();
+    await row('new5').waitFor({ state: 'detached' });
     await press('Send welcome emails');
-    await press('Send 3 emails', dialog());
-    await page.getByText('Not changed: new2').waitFor();
+    await press('Send 4 emails', dialog());
+    await page.getByText('Not changed: new0, new2').waitFor();
+    assert.deepEqual(refused, [452, 452, 452, 452, 452, 550]);
     await row('new3').getByText('Welcome email sent').waitFor();
     await check('people-welcomed');
     await press('Send welcome emails');
-    await dialog().getByRole('button', { name: 'Send 1 email' }).press('Escape');
+    await dialog().getByRole('button', { name: 'Send 2 emails' }).press('Escape');
     await act('new3', 'Resend welcome email');
     await until('the second email', () => mailbox.mails.length === 3);
     assert.deepEqual(

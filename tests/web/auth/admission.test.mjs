@@ -180,6 +180,8 @@ test('a welcome email says how its user logs in, and is sent once', async () => 
 
     for (const [address, code, t] of [
         ['wes@partner.test', 550, 'FIELD'],
+        ['wes@partner.test', 421, 'RATE'],
+        ['wes@partner.test', 450, 'RATE'],
         ['chat@example.org', 451, 'RATE'],
         ['chat@example.org', 550, 'OP'],
     ]) {
@@ -187,6 +189,9 @@ test('a welcome email says how its user logs in, and is sent once', async () => 
         await assert.rejects(welcome(wes), { t, msg: new RegExp(`not sent.*${code}`) });
     }
     refusals = {};
+    // Five undelivered links would use up the account's limit.
+    await cluster.visitor().ask('forgot', { login: 'wes@partner.test' });
+    await codeMailedTo('wes@partner.test', 'reset');
     assert.equal(await welcome(wes), 'sent', 'a failed email does not count');
     assert.equal(await welcome(wes, true), 'sent');
     await cluster.parley('user', 'set-login', wes, 'west@partner.test', '--confirmed');
