@@ -122,8 +122,11 @@ static int read_replaced(struct task *task, struct send *send, const char **prob
     if (err == 0) err = edit_fill_redacted(&reader, &version);
     if (err != 0) return err == ERR_COLD_LOST ? 0 : err;
     if (send->list.wanted) mentions_keep_replaced(send, &version);
-    if (version.seq != 0 && !(version.flags & RECORD_ERASED))
-        *problem = poll_edit_problem(event_body(&version), event_body(&edit));
+    if (version.seq == 0 || (version.flags & RECORD_ERASED)) return 0;
+    struct slice origin;
+    bool forwarded = event_beside(&version, "fwd", &origin); /* A forwarded poll is only text. */
+    *problem =
+        poll_edit_problem(forwarded ? slice_str("{}") : event_body(&version), event_body(&edit));
     return 0;
 }
 

@@ -131,6 +131,9 @@ test('a repeated vote changes nothing, options stay, and nobody can use up the v
         await edit({ poll: true, text: text.replace('Lunch?', question) });
     }
     await assert.rejects(edit({ poll: true, text }, await send(author, c)), refused);
+    const forward = await send(author, c, { b: undefined, fwd: { c, s: re } });
+    await assert.rejects(edit({ poll: true, text }, forward), refused);
+    await edit({ text: 'A forwarded poll is only text.' }, forward);
 
     const flood = repeat(3000, (i) => vote(2, `emoji ${i}`));
     await assert.rejects(flood, { t: 'BIG', msg: /at most 50 times/ });
