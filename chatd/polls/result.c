@@ -42,11 +42,16 @@ int poll_result_read(const struct edit_reader *chat, const struct record_view *m
     struct slice origin;
     *out = (struct poll_result){0};
     if (message->kind != EVENT_MSG || event_encrypted(message)) return 0;
-    unsigned count = poll_body_options_count(event_body(message));
+    if (poll_body_options_count(event_body(message)) == 0) return 0;
+    /* Version 0.5 kept an edited message's original text, and let an edit change the options. */
+    struct record_view current = *message;
+    int err = edit_make_current(chat, &current);
+    if (err != 0 || (current.flags & RECORD_ERASED)) return err == ERR_COLD_LOST ? 0 : err;
+    unsigned count = poll_body_options_count(event_body(&current));
     /* A forwarded poll is only text. */
-    if (count == 0 || event_beside(message, "fwd", &origin)) return 0;
+    if (count == 0 || event_beside(&current, "fwd", &origin)) return 0;
     struct buf *votes = task_buf(chat->task);
-    int err = read_votes(*chat, message->seq, count, votes);
+    err = read_votes(*chat, message->seq, count, votes);
     if (err != 0 || votes->len == 0) return err == ERR_COLD_LOST ? 0 : err;
     *out = (struct poll_result){
         count, db_json(chat->task, json_loadb((const char *)votes->data, votes->len, 0, NULL))};
