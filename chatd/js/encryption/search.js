@@ -23,24 +23,26 @@ const LINK = /https?:\/\/|\bwww\.\S/i;
 const TERMS =
     /(-(?!-))?(?:(from|in|has|is|before|after|on):(?:\s+(?!\s|-|OR(?!\S)|\S*:))?)?(?:"([^"]*)"?|(\S+))/gi;
 
-/** Returns a decrypted page. @param {Client} client @param {{c: string, th?: number, from?: number}} place */
-async function pageOf({ session, encryption }, place) {
+/** Repeats a read after a temporary failure. @param {() => Promise<any>} read */
+async function withRetries(read) {
     for (let tries = 1; ; tries++) {
         try {
-            const fields = { ...place, back: true, fold: true, limit: PAGE };
-            const page = await session.request('hist', fields);
-            await Promise.all(
-                page.ev.map((/** @type {object} */ ev) => encryption.decrypting.get(ev)),
-            );
-            const reasons = page.ev.map((/** @type {any} */ ev) => ev.encryption?.reason);
-            const reason = reasons.find((/** @type {string} */ one) => BLOCKING.has(one));
-            if (reason) throw encryptionError(reason, `cannot decrypt the chat now (${reason})`);
-            return page;
+            return await read();
         } catch (/** @type {any} */ error) {
             if (!isTemporary(error) || tries === TRIES_MAX) throw error;
             await new Promise((go) => setTimeout(go, error.after_ms ?? PAUSE_MS * 2 ** tries));
         }
     }
+}
+
+/** Returns a decrypted page. @param {Client} client @param {{c: string, th?: number, from?: number}} place */
+async function pageOf({ session, encryption }, place) {
+    const page = await session.request('hist', { ...place, back: true, fold: true, limit: PAGE });
+    await Promise.all(page.ev.map((/** @type {object} */ ev) => encryption.decrypting.get(ev)));
+    const reasons = page.ev.map((/** @type {any} */ ev) => ev.encryption?.reason);
+    const reason = reasons.find((/** @type {string} */ one) => BLOCKING.has(one));
+    if (reason) throw encryptionError(reason, `cannot decrypt the chat now (${reason})`);
+    return page;
 }
 
 /**
@@ -54,11 +56,8 @@ async function pageOf({ session, encryption }, place) {
  */
 async function* messagesOf(client, c, signal, th, broadcasts = new Set()) {
     for (let from = Infinity; !signal?.aborted;) {
-        const { ev, prev } = await pageOf(client, {
-            c,
-            th,
-            from: from === Infinity ? undefined : from,
-        });
+        const place = { c, th, from: from === Infinity ? undefined : from };
+        const { ev, prev } = await withRetries(() => pageOf(client, place));
         // Keys that a member shared on this page unlock the messages before them.
         await client.encryption.features?.history.settled(c, ev);
         for (const one of ev.reverse()) {
@@ -335,15 +334,21 @@ function entryOf({ people }, ev) {
 
 /**
  * Returns a message's reactions. In a poll, each option has its votes, of which a person has only one.
+ * The votes are left out if the server refuses them for good, as it does for a poll that was just deleted.
  * @param {Client} client @param {string} c @param {any} ev
  */
 async function reactionsOf({ session }, c, { s, r = [], b, e, fwd, encryption }) {
     const keycaps = KEYCAPS.slice(0, pollOf(e?.b ?? b)?.options.length ?? 0);
     if (keycaps.length === 0 || fwd || encryption) return r;
-    const votes = Object.values((await session.request('poll.get', { c, s })).votes);
+    const others = r.filter((/** @type {any[]} */ [emoji]) => !keycaps.includes(emoji));
+    const result = await withRetries(() => session.request('poll.get', { c, s })).catch((error) => {
+        if (isTemporary(error)) throw error;
+    });
+    if (!result) return others;
+    const votes = Object.values(result.votes);
     return [
         ...keycaps.map((keycap, at) => [keycap, votes.filter((vote) => vote === at + 1).length]),
-        ...r.filter((/** @type {any[]} */ [emoji]) => !keycaps.includes(emoji)),
+        ...others,
     ];
 }
 

@@ -106,10 +106,17 @@ test('a poll has mentions, emoji and links, and the text export has its result',
     await shows(poll, '0,1');
     assert.deepEqual(await violationsIn(bob), []);
 
-    const session = { request: (op, fields) => dan.ask(op, fields) };
+    const refusals = [{ t: 'RATE', retry: true, after_ms: 1 }];
+    const request = (op, fields) =>
+        op === 'poll.get' && refusals.length > 0
+            ? Promise.reject(refusals.pop())
+            : dan.ask(op, fields);
+    const session = { request };
     const people = { load() {}, name: String };
     const client = { session, people, title: String, encryption: { decrypting: new Map() } };
     assert.match(await (await exportChat(client, c)).text(), /menu\)\n {4}1️⃣ 0, 2️⃣ 1\n/);
+    refusals.push({ t: 'GONE' });
+    assert.match(await (await exportChat(client, c)).text(), /1️⃣ 0, 2️⃣ 1\n.*menu\)\n\n/s);
 });
 
 test('an old poll shows its votes in a preview, and follows them far above the latest message', async () => {
