@@ -9,7 +9,7 @@
  */
 
 const EVERY = String.raw`(?:\b(?:every|each|jede[nrs]?|alle|chaque|tou(?:te)?s les|cada|tod[oa]s l[oa]s)\s+|毎)`;
-const AND = String.raw`(?:\s*(?:,|&|、|と|\b(?:and|und|et|y)\b)\s*)+`;
+const AND = String.raw`(?:\s*(?:,|&|、|と|\b(?:and|und|et|y)\b))+\s*`;
 const END = String.raw`(?![\p{sc=Latin}'’])`;
 const PERIODS = {
     day: 'days?|tage?|jours?|días?|日',

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 
 import { localText, nextOccurrence } from '../../../chatd/web/timers/recurrence.js';
 import { readReminder } from '../../../chatd/web/timers/reminder_text.js';
+import { findRepetition } from '../../../chatd/web/timers/repeat_text.js';
 
 process.env.TZ = 'America/New_York';
 const NOW = Date.parse('2027-03-10T14:20:30'); // A Wednesday. The clocks change on Sunday.
@@ -98,6 +99,13 @@ test('a text that names no usable time gets none, and keeps its words', () => {
         'en-US',
         texts.map((text) => [text, text]),
     );
+});
+
+test('a long run of separators is read quickly', () => {
+    const start = performance.now();
+    const { rule } = findRepetition(`every Monday${', '.repeat(28)}x`, 'en-US');
+    assert.deepEqual(rule.days, [1]);
+    assert.ok(performance.now() - start < 2000);
 });
 
 test("the page's language is read, and so is English", () => {
