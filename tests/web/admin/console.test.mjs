@@ -450,7 +450,7 @@ test('everyone who has never logged in gets one welcome email, and stays listed'
     const lines = [{ type: 'version', version: 1 }, ...users].map((line) => JSON.stringify(line));
     await cluster.parley('import', await cluster.file('export.jsonl', `${lines.join('\n')}\n`));
     const [{ u: guest }] = (await boss.ask('admin.users', { q: 'new5' })).users;
-    const end = Date.now() + 1500;
+    const end = Date.now() + 3000;
     await boss.ask('user.role', { user: guest, rank: 'guest', guest_until: end });
     await openTab('People');
     await page.getByRole('searchbox', { name: 'Search by name' }).fill('');
