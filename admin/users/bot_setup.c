@@ -188,7 +188,8 @@ int bot_drop_webhooks(struct db_txn *txn, struct slice bot, struct slice chat, s
         struct item_view stored;
         int err = db_get(txn->task, slice_str(HOOKS_STREAM), key, &stored);
         if (err != 0) return err;
-        bool has_moved = relay_progress_decode(stored.value, &progress) == 0 && progress.done > old.from;
+        bool has_moved =
+            relay_progress_decode(stored.value, &progress) == 0 && progress.done > old.from;
         *done = has_moved ? progress.done : old.from;
         db_drop(txn, key);
         db_drop(txn, db_name(txn->task, HOOKS_TARGET, id));

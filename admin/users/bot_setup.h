@@ -102,6 +102,7 @@ MUST_CHECK int bot_setup_finish(struct cli *cli, struct bot_setup *setup);
 MUST_CHECK int bot_print_slack_app(const struct bot_setup *setup, bool socket_mode);
 /* Make `txn` drop a Slack app's outgoing webhook in `chat`, or all of them if that is empty.
  * *done is set to the last event that a dropped one has delivered. Returns 0 or an ERR_*. */
-MUST_CHECK int bot_drop_webhooks(struct db_txn *txn, struct slice bot, struct slice chat, seq_t *done);
+MUST_CHECK int bot_drop_webhooks(struct db_txn *txn, struct slice bot, struct slice chat,
+                                 seq_t *done);
 
 #endif /* ADMIN_USERS_BOT_SETUP_H_ */

@@ -55,7 +55,8 @@ int app_reply_read_tree(struct app_reply *reply, json_t *tree, bool incomplete)
     const struct slack_reader reader = {.name_of = reply->mentions ? name_of : NULL,
                                         .arg = reply,
                                         .clickable = reply->server.url.len > 0,
-                                        .keeps_form = true, .bytes_max = LONG_TEXT_BYTES_MAX};
+                                        .keeps_form = true,
+                                        .bytes_max = LONG_TEXT_BYTES_MAX};
     return slack_read_tree(tree, incomplete, &reader, reply->message);
 }
 
@@ -286,12 +287,15 @@ static int attach_long_text(struct app_reply *reply)
 {
     struct task *task = reply->rpc->task;
     struct buf *text = &reply->message->text;
-    if (text->len <= SLACK_TEXT_BYTES_MAX || is_private(reply) || is_edit(reply) || reply->media != NULL) return 0;
+    if (text->len <= SLACK_TEXT_BYTES_MAX || is_private(reply) || is_edit(reply) ||
+        reply->media != NULL)
+        return 0;
     struct long_text message = {.bot = reply->bot, .chat = reply->chat, .text = buf_bytes(text)};
     int err = long_text_attach(task, reply->rpc->worker, &message);
     if (err != 0) return err;
     buf_keep(text, message.text);
-    if (message.media.len > 0) reply->media = slack_own(task, json_loadb(message.media.data, message.media.len, 0, NULL));
+    if (message.media.len > 0)
+        reply->media = slack_own(task, json_loadb(message.media.data, message.media.len, 0, NULL));
     return 0;
 }
 

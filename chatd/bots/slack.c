@@ -178,11 +178,12 @@ int slack_read_tree(json_t *tree, bool incomplete, const struct slack_reader *re
     expand_markdown_text(tree);
     json_t *form = slack_form_of(tree);
     if (reader->clickable) controls_extract(form, tree, &controls);
-    struct slack_message message = convert(tree, incomplete,
-                                           &(struct resolver){.name_of = reader->name_of,
-                                                              .arg = reader->arg,
-                                                              .markdown = reader->markdown,
-                                                              .bytes_max = controls.actions == NULL ? reader->bytes_max : 0});
+    struct slack_message message =
+        convert(tree, incomplete,
+                &(struct resolver){.name_of = reader->name_of,
+                                   .arg = reader->arg,
+                                   .markdown = reader->markdown,
+                                   .bytes_max = controls.actions == NULL ? reader->bytes_max : 0});
     controls_place(&controls, &message.text);
     message.controls = controls;
     /* A webhook's request may wait for long, so it must not keep a large tree. */

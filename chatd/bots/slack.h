@@ -45,8 +45,9 @@ struct slack_reader {
     void *arg;
     bool clickable;  /* Buttons and menus become the message's `controls`, not only labels. */
     bool keeps_form; /* Set the message's `form`. */
-    bool markdown;    /* `text` and the attachments are Markdown instead of mrkdwn. */
-    size_t bytes_max; /* Where to truncate a text without controls, or 0 for SLACK_TEXT_BYTES_MAX. */
+    bool markdown;   /* `text` and the attachments are Markdown instead of mrkdwn. */
+    size_t
+        bytes_max; /* Where to truncate a text without controls, or 0 for SLACK_TEXT_BYTES_MAX. */
 };
 /* Like slack_read. After ERR_NOT_FOUND, out->deletes is still set. */
 MUST_CHECK int slack_read_with(struct slice body, struct slice type,

@@ -116,7 +116,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes)
     }
     struct slice type = slice_str(TYPES[data[0] / 2 % ARRAY_COUNT(TYPES)]);
     if (slack_read_with(buf_bytes(&body), type,
-                        &(struct slack_reader){.clickable = bytes & 1, .markdown = bytes & 2, .keeps_form = true},
+                        &(struct slack_reader){
+                            .clickable = bytes & 1, .markdown = bytes & 2, .keeps_form = true},
                         &message) == 0) {
         CHECK(message.text.len > 0 && message.text.len <= SLACK_TEXT_BYTES_MAX);
         CHECK(message.name.len <= SLACK_NAME_BYTES_MAX);

@@ -259,7 +259,8 @@ Test(slack, mentions_are_collected_once_and_not_from_code_or_quotes)
     cr_assert_eq(
         slack_read_with(slice_str("{'text':'<@alice> <@alice> <@bob> @here `@all` a@all',"
                                   "'attachments':[{'is_share':true,'text':'<!channel>'}]}"),
-                        slice_str(""), &(struct slack_reader){.name_of = name_of, .arg = &calls}, &message),
+                        slice_str(""), &(struct slack_reader){.name_of = name_of, .arg = &calls},
+                        &message),
         0);
     expect_mentions(&message, false, "[\"alice\",\"bob\"]");
     expect_mentions(&message, true, "[\"alice\",\"bob\",\"@online\"]");
