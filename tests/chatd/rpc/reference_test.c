@@ -930,6 +930,13 @@ static void hear_webhooks(void)
     json_decref(ask_ok(&alice, "integrations", json_pack("{s:s}", "kind", "outgoing")));
     buf_free(&progress);
     json_decref(out);
+    char *printed = NULL; /* The site's page serves as a Slack app's private reply. */
+    cr_assert_eq(cluster_parley(&cluster, &printed,
+                                "command add page --format slack --to %s --url %s --chat %s", site,
+                                site, json_string_value(chat)),
+                 0, "%s", printed);
+    json_decref(ask_ok(&alice, "command", json_pack("{s:O, s:s}", "c", chat, "name", "page")));
+    free(printed);
     json_decref(in);
     json_decref(made);
 }
