@@ -100,7 +100,7 @@ export function message(row, context) {
         row.called && !row.erased ? note('unseen', t('Mentions you')) : nothing,
         cut ? link('unfold', t('Show all'), unfold) : nothing,
         hasFiles ? attachments(row, context) : nothing,
-        row.pending ? pendingMark(row.pending) : row.mine ? tick(row, context) : nothing,
+        row.pending ? pendingMark(row.pending) : row.mine && row.state ? tick(row, context) : nothing,
         row.warning && !row.erased ? warning(row.warning) : nothing,
         cards.slice(row.quote ? 1 : 0, row.broadcast === 'chat' ? -1 : undefined),
         preview ? previewCard(preview, actions?.plain) : nothing,

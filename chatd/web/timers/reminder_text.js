@@ -50,7 +50,9 @@ const hasTime = (time, now) =>
 
 /** @param {string} text @param {Date} now @param {string} locale @returns {ParsedResult[]} the dates in the text */
 function datesIn(text, now, locale) {
-    const english = locale === 'en-US' ? en.casual : en.GB; // They differ in 3/4.
+    const isMonthFirst = new Intl.DateTimeFormat(locale).formatToParts(now)[0].type === 'month';
+    // The British parser reads 3/4 as 3 April, but it also reads "Jan 15" as January 2015.
+    const english = !isMonthFirst && /\d\/\d|\d[.-]\d+[.-]\d/.test(text) ? en.GB : en.casual;
     const found = [PARSERS[locale.split('-')[0]], english]
         .flatMap((parser) => parser?.parse(text, now, { forwardDate: true }) ?? [])
         .filter(
@@ -148,12 +150,13 @@ export function readReminder(typed, nowMs, locale) {
     ].flat();
     const dates = chooseDates(phrases.reduce(blanked, readable), now, locale);
     phrases.push(...dates);
-    if (phrases.length === 0) return unread;
+    if (phrases.length === 0 || /\0 and a half/i.test(phrases.reduce(blanked, readable)))
+        return unread;
 
     const note = tidy(noteWithout(text, phrases));
     const time = timeOf(dates, now);
     if (!(time.getFullYear() <= YEAR_MAX)) return unread; // It may also be invalid.
-    const hasDate = dates.some(({ start }) => start.isCertain('day'));
+    const hasDate = dates.some(({ start }) => start.isCertain('day') || start.isCertain('year'));
     const hasWeekday = !hasDate && dates.some(({ start }) => start.isCertain('weekday'));
     const days = rule?.days ?? (hasWeekday ? [time.getDay() || 7] : undefined);
     // A series also starts on the first of its days, because its interval counts from there.

@@ -34,6 +34,8 @@ export async function setDeactivated(t, user, deactivated, logsIn = true) {
         revoke(t, user.clients, 'deactivated');
     } else {
         revocationsApply(t);
+        // The provider has not confirmed a deactivated account, so its access may have lapsed.
+        if (returns && user.kind === 'sso') await t.do('single sign-on', { user });
         if (returns && logsIn) await addTokenClient(t, user);
     }
 }

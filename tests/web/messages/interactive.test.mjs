@@ -231,3 +231,21 @@ test("a Slack app's private reply has a menu that keeps its choice, and can be r
     await alice.getByText('Shipped to prod').waitFor();
     assert.equal(await alice.getByRole('button', { name: 'Ship it' }).count(), 0);
 });
+
+test('people see their own imported messages', async () => {
+    const teams = [{ name: 'team', channels: [{ name: 'old' }] }];
+    const channel = { team: 'team', name: 'old', display_name: 'Old times', type: 'O' };
+    const post = { team: 'team', channel: 'old', user: 'eve', message: 'Mine', create_at: 1.6e12 };
+    const lines = [
+        { type: 'version', version: 1 },
+        { type: 'team', team: { name: 'team', display_name: 'Team', type: 'O' } },
+        { type: 'channel', channel },
+        { type: 'user', user: { username: 'eve', email: 'eve@example.org', teams } },
+        { type: 'post', post },
+    ].map((line) => JSON.stringify(line));
+    await cluster.parley('import', await cluster.file('export.jsonl', `${lines.join('\n')}\n`));
+    const { user } = JSON.parse(await cluster.parley('user', 'show', 'eve@example.org', '--json'));
+    const eve = await pages.visit(1, user);
+    await (await jumpTo(eve, 'Old times')).first().click();
+    await eve.getByRole('log').getByText('Mine').waitFor();
+});

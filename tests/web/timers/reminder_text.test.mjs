@@ -21,6 +21,18 @@ function expect(locale, cases) {
     assert.deepEqual(found.map(String), cases.map(String));
 }
 
+test('a month may come first in any region, and an unclear date gives no time', () => {
+    for (const locale of ['en', 'en-GB', 'de'])
+        expect(locale, [
+            ['me on Dec 24 to file', 'file', '12-24T09:00'],
+            ['me on May 15 at 3pm to file', 'file', '05-15T15:00'],
+            ['me in Jan 2015 to file', 'in Jan 2015 to file'],
+            ['me in an hour and a half to eat', 'in an hour and a half to eat'],
+        ]);
+    expect('en', [['me on 4/5 to file', 'file', '04-05T09:00']]);
+    expect('en-GB', [['me on 4/5 to file', 'file', '05-04T09:00']]);
+});
+
 test('a time is read from either end of the text, and leaves the note', () => {
     expect('en-US', [
         ['me in 10 minutes to check the oven', 'check the oven', '03-10T14:30'],
