@@ -26,12 +26,12 @@ UNMARKED = {
     "a fixed syntax": r".*:(tz|sha256)|push.set:quiet(_days)?|push.add:keys|chat.mine:mute|admin.set:value"
                       r"|find:has|activity:kinds|hello:v|timer\.\w+:repeat",
     "names something that exists": r"usergroup.(get|members|delete|link|unlink):handle|emoji.(get|remove):names?"
-                                   r"|command:name|action:(action|value)|chat.direct:to",
+                                   r"|command:name|action:(action|value|state)|chat.direct:to",
     "belongs to an application, and not to a user": r"stream\..*",
     "needs a browser session; traces_test covers logins": r"me.pass.*|.*:old|user.login:login",
     "needs another server": r"push.add:token|usergroup.set:(ldap|oidc)",
     "needs a bot that takes clicks": r"action(.take)?:key",
-    "must be a valid signature": r".*:tok|keys.sign:signed|keys.(secret|identity):proof",
+    "must be a valid signature": r".*:tok|action:ticket|keys.sign:signed|keys.(secret|identity):proof",
 }
 NEVER_STORED = r".*:(key|q)|note:b|audit:action|link.get:url|(command|push.test):text"
 UNTIL_ERASURE = r"push.add:.*|keys\..*|hello:ua"  # The test does not remove these.
