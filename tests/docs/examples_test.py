@@ -71,7 +71,7 @@ class Examples(unittest.TestCase):
         helper("user", "set-login", f"u/{zoe[1]}", "zoe")
         until(lambda: cli("status", "--dir", DATA).code == 0, "the cluster is healthy")
         # webhook_test.py runs curl, and doctor.test.mjs runs the checks that need a service.
-        self.check("integrations", ("parley bot", "parley webhook", "parley command"))
+        self.check("integrations", ("parley bot", "parley webhook", "parley app", "parley command"))
         self.check("buttons")
         User("alice").ask("send", c="d/alice/bob", key="hello", k="msg", b={"text": "Hello"})
         self.check("limits", "parley top")

@@ -299,7 +299,7 @@ class Charsets(unittest.TestCase):
         for charset, text in self.TEXTS.items():
             for content_type in "application/json", "text/plain":
                 answer = ALICE.ask("command", c=hook.chat, name="status", text=f"{content_type} {charset}")
-                self.assertEqual(answer, {"text": text})
+                self.assertEqual(answer["text"], text)
             later = self.as_json(text, response_type="in_channel").encode(charset)
             self.assertEqual(self.post(urls[-1], later, f"application/json; charset={charset}")[0], 200)
         self.assertEqual(hook.texts(), list(self.TEXTS.values()))
