@@ -1,8 +1,8 @@
 /* chatd/front.c -- see front.h. */
 #include "chatd/front.h"
 
+#include "chatd/bots/apps/socket_mode.h"
 #include "chatd/bots/relay.h"
-#include "chatd/bots/socket_mode.h"
 #include "chatd/health/job.h"
 #include "chatd/limits/ledger.h"
 #include "chatd/notify/push.h"

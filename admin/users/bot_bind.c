@@ -1,7 +1,7 @@
 /* admin/users/bot_bind.c -- parley bot bind. */
 #include "admin/cli/find_chat.h"
 #include "admin/users/people.h"
-#include "chatd/bots/channel_names.h"
+#include "chatd/bots/apps/channel_names.h"
 #include "chatd/db/audit.h"
 
 static int run(struct cli *cli)

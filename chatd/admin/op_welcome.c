@@ -7,9 +7,9 @@
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/reset_link.h"
-#include "chatd/accounts/welcome_sent.h"
 #include "chatd/admin/people.h"
 #include "chatd/db/org_profile.h"
+#include "chatd/db/welcome_sent.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
 

@@ -6,9 +6,9 @@
 
 #include "chatd/accounts/email.h"
 #include "chatd/accounts/login.h"
-#include "chatd/accounts/welcome_sent.h"
 #include "chatd/db/access_rows.h"
 #include "chatd/db/lease.h"
+#include "chatd/db/welcome_sent.h"
 #include "chatd/live/permit.h"
 #include "log/base/bytes.h"
 

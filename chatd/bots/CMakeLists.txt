@@ -2,11 +2,11 @@ target_sources(parley_chat PRIVATE
   action_call.c
   action_server.c
   app_call.c
-  app_events.c
-  app_page.c
+  apps/app_events.c
+  apps/app_page.c
   app_reply.c
   bot.c
-  channel_names.c
+  apps/channel_names.c
   click.c
   command.c
   github.c
@@ -25,17 +25,18 @@ target_sources(parley_chat PRIVATE
   relay_target.c
   response_url.c
   signature.c
-  slack_api.c
-  slack_api_chat.c
-  slack_api_conversations.c
-  slack_api_files.c
-  slack_api_names.c
-  slack_api_users.c
+  apps/slack_api.c
+  apps/slack_api_call.c
+  apps/slack_api_chat.c
+  apps/slack_api_conversations.c
+  apps/slack_api_files.c
+  apps/slack_api_names.c
+  apps/slack_api_users.c
   slack_controls.c
   slack_event.c
   slack_form.c
   slack_json.c
   slack_object.c
   slack.c
-  socket_mode.c
-  socket_relay.c)
+  apps/socket_mode.c
+  apps/socket_relay.c)

@@ -1,9 +1,9 @@
 /* chatd/bots/app_call.c -- see app_call.h. */
 #include "chatd/bots/app_call.h"
 
+#include "chatd/bots/apps/socket_mode.h"
 #include "chatd/bots/signature.h"
 #include "chatd/bots/slack_json.h"
-#include "chatd/bots/socket_mode.h"
 #include "chatd/worker.h"
 
 static struct slice envelope_of(struct task *task, const struct app_call *call)

@@ -53,6 +53,7 @@ struct app_refusal app_reply_check(struct app_reply *reply);
  * `note`. If app_reply_check objects, only the text is delivered, and the user is told why. */
 struct reply app_reply_deliver(struct app_reply *reply);
 
+/* Return a random id for a private reply, in the task's memory. */
 struct slice private_id_make(struct task *task);
 
 struct private_reply {

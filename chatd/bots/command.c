@@ -44,14 +44,6 @@ struct slice command_key(struct task *task, struct slice chat, struct slice name
                        (int)name.len, (const char *)name.data);
 }
 
-bool commands_include(struct slice rows, struct slice bot)
-{
-    struct slash_command command;
-    for (struct item_view item; next_item(&rows, &item);)
-        if (command_decode(item.value, &command) == 0 && slice_equal(command.bot, bot)) return true;
-    return false;
-}
-
 int command_make_room(struct task *task, struct slice chat)
 {
     struct store_query query = query_attributes(

@@ -8,18 +8,18 @@
 #define CHATD_BOTS_COMMAND_H_
 
 #include "chatd/db/db.h"
+#include "chatd/db/integrations.h"
 
 #define SLACK_API_PATH "/hooks/api/" /* See slack_api.c. */
 
 enum {
-    COMMANDS_MAX = 50, /* The most commands in one group. */
     COMMAND_NAME_BYTES_MAX = 32,
     COMMAND_HELP_BYTES_MAX = 200,
     COMMAND_URL_BYTES_MAX = 1000,
 };
 
 struct slash_command {
-    struct slice bot, url;
+    struct slice bot, url; /* `bot` is stored first, for commands_include. */
     /* The key that signs the command's requests. Its type also selects the request format: ours or
      * Slack's (signature.h). */
     struct slice key;
@@ -34,9 +34,6 @@ bool command_name_valid(struct slice name);
 /* Return the attribute key under which a command is stored. If `name` is empty, return the prefix
  * of all the group's commands. */
 struct slice command_key(struct task *task, struct slice chat, struct slice name);
-
-/* Whether one of the commands in `rows`, the result of a query, belongs to `bot`. */
-bool commands_include(struct slice rows, struct slice bot);
 
 /* Make room for another command in the group. At the limit, this deletes a command whose bot has
  * left the group. Returns ERR_TOO_BIG if no command can be deleted. */

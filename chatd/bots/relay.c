@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <uthash.h>
 
-#include "chatd/bots/app_events.h"
+#include "chatd/bots/apps/app_events.h"
 #include "chatd/bots/incoming.h"
 #include "chatd/bots/signature.h"
 #include "chatd/bots/slack_event.h"

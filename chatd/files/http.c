@@ -275,8 +275,8 @@ bool files_serve_slack_upload(struct worker *worker, struct request *request,
     struct slice bot = KEY_IN(name, BOT_ID, random);
     struct transfer *transfer = transfer_create(worker, request, asked);
     struct file_get_args wanted = {bot, id, chat_direct(bot, bot, transfer->lease.chat), true};
-    transfer->is_whole = true;
-    transfer->is_form =
+    transfer->body.is_whole = true;
+    transfer->body.is_form =
         slice_starts_nocase(http_head_field(asked->head, HTTP_CONTENT_TYPE), "multipart/form-data");
     memcpy(transfer->lease.id, id.data, FILE_ID_BYTES);
     file_get_start(worker, &transfer->internal, &wanted);

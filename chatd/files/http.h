@@ -8,8 +8,8 @@
  * `asked` and `visitor` are borrowed. */
 void files_request(struct worker *worker, struct request *request, const struct asked *asked,
                    const struct http_caller *visitor);
-/* Handle the upload of a Slack app (chatd/bots/slack_api_files.c), if the request is one. Its URL
- * is its only credential: the id of an unfinished file that a bot has created in its chat with
+/* Handle the upload of a Slack app (chatd/bots/apps/slack_api_files.c), if the request is one. Its
+ * URL is its only credential: the id of an unfinished file that a bot has created in its chat with
  * itself. */
 bool files_serve_slack_upload(struct worker *worker, struct request *request,
                               const struct asked *asked);

@@ -41,7 +41,7 @@ static void reply_offset(struct transfer *transfer, int status, uint64_t at)
         request_field(request, "upload-length", number_text(file->size, 10, text));
         request_cache(request, "no-store");
     }
-    if (!transfer->is_whole)
+    if (!transfer->body.is_whole)
         request_reply(request, status, NULL, slice_str(""));
     else if (at == file->size)
         request_reply(request, 200, "text/plain", slice_str("OK"));
@@ -64,7 +64,7 @@ static void refuse_size(struct transfer *transfer)
     struct fault fault;
     uint64_t size = transfer->file.size;
     (void)fault_set(&fault, FAULT_BIG, "the upload %s the file's declared size of %llu byte%s",
-                    transfer->is_form ? "does not have" : "exceeds", (unsigned long long)size,
+                    transfer->body.is_form ? "does not have" : "exceeds", (unsigned long long)size,
                     size == 1 ? "" : "s");
     transfer_refuse(transfer, &fault);
 }
@@ -168,12 +168,12 @@ static void store(struct transfer *transfer, struct slice bytes)
 {
     transfer->bytes -= bytes.len;
     if (transfer->bytes == 0 && bytes.len > 0) {
-        transfer->holding = true;
-        transfer->last_byte = ((const uint8_t *)bytes.data)[--bytes.len];
+        transfer->body.holding = true;
+        transfer->body.last_byte = ((const uint8_t *)bytes.data)[--bytes.len];
     }
     upload_write(transfer->upload, bytes);
-    if (transfer->holding && !transfer->receiving)
-        upload_write(transfer->upload, (struct slice){&transfer->last_byte, 1});
+    if (transfer->body.holding && !transfer->receiving)
+        upload_write(transfer->upload, (struct slice){&transfer->body.last_byte, 1});
 }
 
 static void came(void *arg, struct slice bytes, bool last)
@@ -181,8 +181,8 @@ static void came(void *arg, struct slice bytes, bool last)
     struct transfer *transfer = arg;
     struct budgets *budgets = &transfer->worker->budgets;
     struct budget *before = budgets_switch(budgets, transfer->budget);
-    bool fits = transfer->is_form ? form_part_take(&transfer->form, &bytes, last)
-                                  : bytes.len <= transfer->bytes;
+    bool fits = transfer->body.is_form ? form_part_take(&transfer->body.form, &bytes, last)
+                                       : bytes.len <= transfer->bytes;
     transfer->receiving = !last;
     if (fits) store(transfer, bytes);
     if (!fits) {
@@ -219,12 +219,12 @@ static void opened(void *arg, int err, uint64_t at)
         reply_offset(transfer, transfer->method == HTTP_POST ? 201 : 200, at);
     } else if (transfer->offset != at) {
         refuse_offset(transfer, at);
-    } else if (transfer->bytes > file->size - at && !transfer->is_form) {
+    } else if (transfer->bytes > file->size - at && !transfer->body.is_form) {
         refuse_size(transfer);
     } else if (!transfer->receiving) {
         flush(transfer);
     } else {
-        transfer->form.left = transfer->bytes = file->size - at;
+        transfer->body.form.left = transfer->bytes = file->size - at;
         request_pieces(transfer->request, &REQUEST_CALLS, transfer);
         request_receive(transfer->request, true);
     }

@@ -14,7 +14,7 @@ void transfer_end(struct transfer *transfer)
     if (transfer->download != NULL) download_close(transfer->download);
     lease_end(&transfer->lease);
     buf_free(&transfer->query.query.rows);
-    buf_free(&transfer->form.around);
+    buf_free(&transfer->body.form.around);
     free(transfer->options.range);
     free(transfer->options.if_range);
     free(transfer->options.if_none_match);

@@ -44,13 +44,15 @@ struct transfer {
      * counts the file's remaining bytes. */
     uint64_t bytes;
     bool receiving; /* The body has not ended. */
-    /* The file's last byte is held back in `last_byte` until the body ends. This keeps an oversized
-     * body from completing the upload. */
-    bool holding;
-    uint8_t last_byte;
-    /* A Slack app sends a whole file in one request, either by itself or in a form. */
-    bool is_whole, is_form;
-    struct form_part form;
+    struct {
+        /* The file's last byte is held back in `last_byte` until the body ends. This keeps an
+         * oversized body from completing the upload. */
+        bool holding;
+        uint8_t last_byte;
+        /* A Slack app sends a whole file in one request, either by itself or in a form. */
+        bool is_whole, is_form;
+        struct form_part form;
+    } body;
     bool gone; /* The client has disconnected. */
 
     struct download *download;

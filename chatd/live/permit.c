@@ -3,8 +3,8 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include "chatd/db/integrations.h"
 
-#include "chatd/bots/command.h"
 #include "chatd/db/access_rows.h"
 #include "chatd/worker.h"
 

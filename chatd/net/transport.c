@@ -62,7 +62,8 @@ static void judge_silence(struct conn *conn, uint64_t now_ms)
 {
     struct transport *t = conn->t;
     if (conn->websocket == NULL) { /* An event stream: its client cannot say anything. */
-        if (now_ms - conn->times.said_ms >= t->limits.ping_ms) (void)!conn_send(conn, t->alive);
+        if (now_ms - conn->times.said_ms >= t->limits.ping_ms)
+            (void)!conn_send(conn, t->probes.alive);
         return;
     }
     if (conn->paused) conn_heard(conn); /* Its signs of life are not being read. */
@@ -75,9 +76,9 @@ static void judge_silence(struct conn *conn, uint64_t now_ms)
     } else if (conn->framing.slack) {
         /* Slack's library reconnects after 30 s without a ping, however busy the socket is. */
         if (now_ms - conn->times.ping_ms < t->limits.needed_ms) return;
-        if (conn_send(conn, t->bare_ping) == 0) conn->times.ping_ms = now_ms;
+        if (conn_send(conn, t->probes.bare_ping) == 0) conn->times.ping_ms = now_ms;
     } else if (ask || now_ms - conn->times.said_ms >= t->limits.ping_ms) {
-        conn->times.pinged = conn_send(conn, t->ping) == 0; /* Full: next time. */
+        conn->times.pinged = conn_send(conn, t->probes.ping) == 0; /* Full: next time. */
     }
 }
 
@@ -218,9 +219,9 @@ static void transport_free(struct transport *t)
     buf_free(&t->frames);
     buf_free(&t->csp);
     compressor_free(&t->compressor);
-    message_unref(t->ping);
-    message_unref(t->bare_ping);
-    message_unref(t->alive);
+    message_unref(t->probes.ping);
+    message_unref(t->probes.bare_ping);
+    message_unref(t->probes.alive);
     free(t->ws.log);
     free(t);
 }
@@ -253,9 +254,9 @@ int transport_create(uv_loop_t *loop, const struct transport_config *config,
     t->https = config->https;
     t->door.own_group.transports = 1;
     t->door.group = config->group != NULL ? config->group : &t->door.own_group;
-    t->ping = message_raw((struct slice){ping, sizeof(ping)});
-    t->bare_ping = message_raw((struct slice){ping, 2 + (size_t)ping[1]});
-    t->alive = message_text(slice_str("{}"));
+    t->probes.ping = message_raw((struct slice){ping, sizeof(ping)});
+    t->probes.bare_ping = message_raw((struct slice){ping, 2 + (size_t)ping[1]});
+    t->probes.alive = message_text(slice_str("{}"));
     transport_origins(t, config->origins, config->origins_count);
     t->proxies.plain_for_all = config->plain_for_all;
     CHECK(config->proxies_count <= TRANSPORT_PROXIES_MAX);

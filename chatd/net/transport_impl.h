@@ -246,7 +246,6 @@ struct transport {
     uv_loop_t *loop; /* Borrowed. */
     struct transport_handlers handlers;
     const struct socket_handlers *socket_handlers; /* May be NULL. */
-    struct message *bare_ping;                     /* Without the text that follows `ping`. */
     void *arg;
     struct transport_limits limits;
     struct {
@@ -273,9 +272,12 @@ struct transport {
     struct transport_turn turn;
     struct transport_conns conns;
     struct transport_drain drain;
-    bool ended;                        /* transport_close was called. */
-    struct message *ping;              /* Ping and {} in one, */
-    struct message *alive;             /* and {} alone, for event streams. */
+    bool ended; /* transport_close was called. */
+    struct {
+        struct message *ping;      /* Ping and {} in one, */
+        struct message *alive;     /* and {} alone, for event streams. */
+        struct message *bare_ping; /* For Socket Mode, without the {}. */
+    } probes;
     uint8_t scratch[CONN_WRITE_BYTES]; /* For one read, or one write of many frames. */
 };
 

@@ -1,11 +1,11 @@
 /* chatd/db/life_cycle/table.c -- a row for every stream and key; see life_cycle.h.
  *
  * The columns are: keys, owner, deletion, export, erasure, hold, restore. */
-#include "chatd/accounts/welcome_sent.h"
-#include "chatd/db/bot_channel.h"
 #include "chatd/db/followed.h"
+#include "chatd/db/integrations.h"
 #include "chatd/db/life_cycle/life_cycle.h"
 #include "chatd/db/tombstone.h"
+#include "chatd/db/welcome_sent.h"
 #include "raft/client/restored.h"
 #include "raft/part/keep.h"
 

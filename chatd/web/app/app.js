@@ -121,6 +121,9 @@ export class App {
         });
         window.addEventListener('resize', () => this.schedule());
         document.addEventListener('close', () => this.schedule(), true); // A dialog has closed.
+        document.addEventListener('controls-needed', () => {
+            import('../messages/interactive.js').catch(() => {}); // The next draw tries again.
+        });
         document.addEventListener('keydown', (event) => this.key(event));
         document.addEventListener('click', (event) => this.clicked(event));
         for (const what of ['dragover', 'drop']) window.addEventListener(what, stay);

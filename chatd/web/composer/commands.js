@@ -122,7 +122,7 @@ export class Commands {
         const nodes = (/** @type {string} */ source) =>
             html`<div>${guard([source], () => textNodes(source))}</div>`;
         if (typeof b?.ticket !== 'string' || !Array.isArray(b.actions)) return nodes(text);
-        import('../messages/interactive.js').catch(() => {}); // The next draw tries again.
+        document.dispatchEvent(new Event('controls-needed')); // app.js loads <message-controls>.
         const row = { b, text, written: true, face: { name: bot } };
         const context = { one: this.composer.one, actions: { react: true } };
         return html`<message-controls .shown=${{ row, context, text: nodes }}></message-controls>`;

@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "chatd/accounts/welcome_sent.h"
 #include "chatd/bots/relay.h"
 #include "chatd/db/rows.h"
+#include "chatd/db/welcome_sent.h"
 #include "chatd/operations.h"
 #include "log/base/bytes.h"
 #include "tests/chatd/lib/examples.h"

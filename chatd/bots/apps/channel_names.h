@@ -1,11 +1,11 @@
-/* chatd/bots/channel_names.h -- the names by which a bot posts to channels.
+/* chatd/bots/apps/channel_names.h -- the names by which a bot posts to channels.
  *
  * A name is bound to a channel when the bot first uses it, and stays bound through renames.
  * Otherwise a member could take over a bot's messages by giving their own channel a name that was
  * given up. Names ignore case, accents and a leading #. Errors: those of db.h. Tests:
  * web_bolt_test. */
-#ifndef CHATD_BOTS_CHANNEL_NAMES_H_
-#define CHATD_BOTS_CHANNEL_NAMES_H_
+#ifndef CHATD_BOTS_APPS_CHANNEL_NAMES_H_
+#define CHATD_BOTS_APPS_CHANNEL_NAMES_H_
 
 #include "chatd/db/db.h"
 
@@ -18,4 +18,4 @@ MUST_CHECK int channel_name_resolve(struct task *task, struct slice bot, struct 
 struct db_txn *channel_name_txn(struct task *task, struct slice bot, struct slice name,
                                 struct slice chat);
 
-#endif /* CHATD_BOTS_CHANNEL_NAMES_H_ */
+#endif /* CHATD_BOTS_APPS_CHANNEL_NAMES_H_ */

@@ -1,9 +1,9 @@
-/* chatd/bots/app_page.c -- see app_page.h. */
-#include "chatd/bots/app_page.h"
+/* chatd/bots/apps/app_page.c -- see app_page.h. */
+#include "chatd/bots/apps/app_page.h"
 
 #include "chatd/bots/app_call.h"
 #include "chatd/bots/slack_event.h"
-#include "chatd/db/bot_channel.h"
+#include "chatd/db/integrations.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/pack.h"
 

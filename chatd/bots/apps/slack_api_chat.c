@@ -1,8 +1,8 @@
-/* chatd/bots/slack_api_chat.c -- the methods chat.* and reactions.*; see slack_api.h. */
+/* chatd/bots/apps/slack_api_chat.c -- the methods chat.* and reactions.*; see slack_api.h. */
 #include <stdlib.h>
 
 #include "chatd/bots/app_reply.h"
-#include "chatd/bots/slack_api.h"
+#include "chatd/bots/apps/slack_api.h"
 #include "chatd/bots/slack_form.h"
 #include "chatd/slack/emoji.h"
 

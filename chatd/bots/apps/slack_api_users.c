@@ -1,6 +1,6 @@
-/* chatd/bots/slack_api_users.c -- the methods users.*; see slack_api.h. */
+/* chatd/bots/apps/slack_api_users.c -- the methods users.*; see slack_api.h. */
 #include "chatd/accounts/address.h"
-#include "chatd/bots/slack_api.h"
+#include "chatd/bots/apps/slack_api.h"
 
 /* `name` is the id, because apps use it for authorization, and anyone can take any display name. */
 static bool describe_user(struct api_call *call, const json_t *user)

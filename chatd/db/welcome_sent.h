@@ -1,9 +1,9 @@
-/* chatd/accounts/welcome_sent.h -- the record that a user has been sent a welcome email.
+/* chatd/db/welcome_sent.h -- the record that a user has been sent a welcome email.
  *
  * The record names the address by its hash, so that a corrected address gets an email of its own.
  * Thread: the task's. Format: log/FORMAT.md, "Email addresses". */
-#ifndef CHATD_ACCOUNTS_WELCOME_SENT_H_
-#define CHATD_ACCOUNTS_WELCOME_SENT_H_
+#ifndef CHATD_DB_WELCOME_SENT_H_
+#define CHATD_DB_WELCOME_SENT_H_
 
 #include "chatd/db/schema.h"
 #include "log/base/pack.h"
@@ -25,4 +25,4 @@ static inline int64_t welcome_sent_ms(struct slice value, struct slice address)
     return read_u64(&reader) == hash64(address) && !reader.failed ? time_ms : 0;
 }
 
-#endif /* CHATD_ACCOUNTS_WELCOME_SENT_H_ */
+#endif /* CHATD_DB_WELCOME_SENT_H_ */

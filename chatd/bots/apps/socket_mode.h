@@ -1,5 +1,5 @@
-/* chatd/bots/socket_mode.h -- Slack's Socket Mode: an app opens a WebSocket, and gets its events,
- * commands and clicks over it.
+/* chatd/bots/apps/socket_mode.h -- Slack's Socket Mode: an app opens a WebSocket, and gets its
+ * events, commands and clicks over it.
  *
  *     any front-end                  the stream hooks/socket/<bot>           the app's front-end
  *     socket_fetch --> envelope as signals, to the newest session --> WebSocket --> app
@@ -7,8 +7,8 @@
  *
  * Nothing is stored, except for the ticket in a connection's URL, which works once.
  * Thread: the worker's. Bounds: the bot's `limit-connections`. Tests: web_slack_apps_test. */
-#ifndef CHATD_BOTS_SOCKET_MODE_H_
-#define CHATD_BOTS_SOCKET_MODE_H_
+#ifndef CHATD_BOTS_APPS_SOCKET_MODE_H_
+#define CHATD_BOTS_APPS_SOCKET_MODE_H_
 
 #include "chatd/net/outgoing.h"
 #include "chatd/net/transport_socket.h"
@@ -27,4 +27,4 @@ MUST_CHECK int socket_ticket(struct task *task, struct slice bot, const char *ma
  * results and errors are those of outgoing_fetch. */
 MUST_CHECK int socket_fetch(struct task *task, struct slice bot, struct outgoing_request *request);
 
-#endif /* CHATD_BOTS_SOCKET_MODE_H_ */
+#endif /* CHATD_BOTS_APPS_SOCKET_MODE_H_ */

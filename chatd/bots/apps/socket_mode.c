@@ -1,14 +1,15 @@
-/* chatd/bots/socket_mode.c -- the connections of socket_mode.h.
+/* chatd/bots/apps/socket_mode.c -- the connections of socket_mode.h.
  *
  *     opened -> redeem the ticket -> claim a session -> see that session -> say hello
  *
  * The bot's access is checked again before each envelope. */
-#include "chatd/bots/socket_mode.h"
+#include "chatd/bots/apps/socket_mode.h"
 
 #include <stdlib.h>
 
+#include "chatd/bots/apps/socket_relay.h"
 #include "chatd/bots/click.h"
-#include "chatd/bots/socket_relay.h"
+#include "chatd/db/integrations.h"
 #include "chatd/proto/scan.h"
 #include "chatd/rpc/rpc.h"
 #include "log/base/bytes.h"
@@ -176,7 +177,7 @@ static struct click ticket_of(struct task *task, struct slice secret)
 {
     char hash[SECRET_HASH_BYTES + 1];
     secret_hash(secret, hash);
-    return (struct click){.id = db_name(task, "s", slice_str(hash))};
+    return (struct click){.id = db_name(task, SOCKET_TICKET, slice_str(hash))};
 }
 
 int socket_ticket(struct task *task, struct slice bot, const char *mark, struct slice *path)

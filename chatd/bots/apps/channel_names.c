@@ -1,8 +1,8 @@
-/* chatd/bots/channel_names.c -- see channel_names.h. */
-#include "chatd/bots/channel_names.h"
+/* chatd/bots/apps/channel_names.c -- see channel_names.h. */
+#include "chatd/bots/apps/channel_names.h"
 
-#include "chatd/db/bot_channel.h"
 #include "chatd/db/group_state.h"
+#include "chatd/db/integrations.h"
 #include "chatd/proto/secret.h"
 #include "log/base/bytes.h"
 

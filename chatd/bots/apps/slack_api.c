@@ -1,15 +1,15 @@
-/* chatd/bots/slack_api.c -- see slack_api.h.
+/* chatd/bots/apps/slack_api.c -- see slack_api.h.
  *
  * As in Slack, permanent errors use HTTP status 200, because Slack's libraries retry on any other
  * status. They put only `error` into an exception's message, but log `response_metadata.messages`.
  */
-#include "chatd/bots/slack_api.h"
+#include "chatd/bots/apps/slack_api.h"
 
 #include "chatd/bots/action_server.h"
+#include "chatd/bots/apps/socket_mode.h"
 #include "chatd/bots/command.h"
 #include "chatd/bots/payload.h"
 #include "chatd/bots/slack.h"
-#include "chatd/bots/socket_mode.h"
 #include "chatd/net/http_head.h"
 #include "chatd/proto/charset.h"
 
@@ -17,55 +17,7 @@ enum {
     RETRY_MS = 1000,
     /* No method has nearly as many arguments. Each one takes a call to charset_decode. */
     FORM_FIELDS_MAX = 1000,
-    WARNINGS_MAX = 20,
 };
-
-/* ---- the response ---- */
-
-static void add_to_list(struct api_call *call, const char *key, json_t *value)
-{
-    if (json_object_get(call->metadata, key) == NULL)
-        json_object_set_new(call->metadata, key, json_array());
-    json_t *list = json_object_get(call->metadata, key);
-    if (value != NULL && json_array_size(list) < WARNINGS_MAX &&
-        !json_contains(list, json_string_value(value)))
-        json_array_append(list, value);
-    json_decref(value);
-}
-
-bool api_fail(struct api_call *call, const char *error, const char *detail)
-{
-    call->error = error;
-    call->status = 200;
-    if (detail != NULL) add_to_list(call, "messages", json_sprintf("[ERROR] %s", detail));
-    return false;
-}
-
-bool api_unavailable(struct api_call *call)
-{
-    call->error = "service_unavailable";
-    call->status = 503;
-    return false;
-}
-
-static bool rate_limited(struct api_call *call, uint32_t retry_ms)
-{
-    call->error = "ratelimited";
-    call->status = 429;
-    call->retry_ms = retry_ms;
-    return false;
-}
-
-void api_warn(struct api_call *call, const char *code, const char *detail)
-{
-    add_to_list(call, "warnings", json_string(code));
-    add_to_list(call, "messages", json_sprintf("[WARN] %s", detail));
-}
-
-void api_set_cursor(struct api_call *call, struct slice cursor)
-{
-    slack_set(call->metadata, "next_cursor", cursor);
-}
 
 static void respond(struct api_call *call, bool ok)
 {
@@ -84,52 +36,6 @@ static void respond(struct api_call *call, bool ok)
         json_object_set(body, "response_metadata", call->metadata);
     request_json(rpc_take_request(call->rpc), ok ? 200 : call->status, ok ? 0 : call->retry_ms,
                  slack_dump(call->task, body));
-}
-
-/* ---- what methods share ---- */
-
-struct slice api_text(const struct api_call *call, const char *name)
-{
-    const json_t *value = json_object_get(call->args, name);
-    if (json_is_real(value)) return task_format(call->task, "%.6f", json_real_value(value));
-    return json_is_integer(value) ? slack_dump(call->task, value) : json_slice(value);
-}
-
-bool api_flag(const struct api_call *call, const char *name)
-{
-    struct slice text = api_text(call, name);
-    return slack_flag(call->args, name) || slice_is_nocase(text, "true") || slice_is(text, "1");
-}
-
-json_int_t api_number(const struct api_call *call, const char *name, json_int_t absent,
-                      json_int_t max)
-{
-    uint64_t number;
-    if (!slice_number(api_text(call, name), &number) || number == 0) return absent;
-    return number < (uint64_t)max ? (json_int_t)number : max;
-}
-
-json_t *api_accept(struct api_call *call, struct reply reply, const char *refused)
-{
-    json_t *body = slack_parse(call->task, reply.body);
-    const char *why = json_string_value(json_object_get(body, "msg"));
-    call->last_status = reply.status;
-    if (reply.status == 200) return body != NULL ? body : slack_own(call->task, json_object());
-    if (reply.status == 429 && reply.after_ms > 0)
-        (void)rate_limited(call, reply.after_ms);
-    else if (reply.status == 503)
-        (void)api_unavailable(call);
-    else if (reply.status == 404)
-        (void)api_fail(call, "channel_not_found", NULL);
-    else
-        (void)api_fail(call, reply.status < 500 ? refused : "internal_error", why);
-    return NULL;
-}
-
-json_t *api_ask(struct api_call *call, const char *op, json_t *fields, const char *refused)
-{
-    struct slice text = slack_dump(call->task, slack_own(call->task, fields));
-    return api_accept(call, rpc_call(call->task, call->rpc->worker, call->bot, op, text), refused);
 }
 
 /* ---- the methods about the app itself ---- */
@@ -311,7 +217,7 @@ static bool serve(struct api_call *call)
     if (!authenticate(call, token, method == NULL || method->posts)) return false;
     if (method == NULL) return refuse_method(call, name);
     if (method->run != test_auth && !rate_hook(rpc->worker, call->bot, &fault))
-        return rate_limited(call, RETRY_MS);
+        return api_rate_limited(call, RETRY_MS);
     call->args = slack_own(call->task, payload_parse(json, slice_str(""), &call->incomplete));
     add_query(call->task, rpc->http->query, call->args);
     slack_unquote(call->args, &call->incomplete);

@@ -1,11 +1,11 @@
-/* chatd/bots/slack_api.h -- one call of Slack's Web API: POST /hooks/api/<method>.
+/* chatd/bots/apps/slack_api.h -- one call of Slack's Web API: POST /hooks/api/<method>.
  *
  * slack_api.c authenticates the bot and sends the response. The methods are in slack_api_*.c. They
  * read and write through the bot's own operations, so they have exactly its permissions. The
  * functions that return a bool or a pointer have set the call's error if that is false or NULL.
  * Thread: the worker's. Tests: web_bolt_test, web_approvals_test, web_slack_apps_test. */
-#ifndef CHATD_BOTS_SLACK_API_H_
-#define CHATD_BOTS_SLACK_API_H_
+#ifndef CHATD_BOTS_APPS_SLACK_API_H_
+#define CHATD_BOTS_APPS_SLACK_API_H_
 
 #include "chatd/bots/slack_object.h"
 #include "chatd/rpc/rpc.h"
@@ -43,6 +43,8 @@ extern const struct api_method API_CHAT_METHODS[], API_CONVERSATION_METHODS[], A
 /* These return false. `error` is Slack's code, and `detail` an optional explanation. */
 bool api_fail(struct api_call *call, const char *error, const char *detail);
 bool api_unavailable(struct api_call *call);
+/* Fail with status 429, and tell the app when to retry. */
+bool api_rate_limited(struct api_call *call, uint32_t retry_ms);
 void api_warn(struct api_call *call, const char *code, const char *detail);
 /* Set the cursor of the next page. An empty one says that there is none. */
 void api_set_cursor(struct api_call *call, struct slice cursor);
@@ -73,4 +75,4 @@ json_t *api_find_message(struct api_call *call, struct slice chat, struct slice 
 /* Set *root to the thread that the argument `thread_ts` names, or to 0 if there is none. */
 MUST_CHECK bool api_find_thread(struct api_call *call, struct slice chat, seq_t *root);
 
-#endif /* CHATD_BOTS_SLACK_API_H_ */
+#endif /* CHATD_BOTS_APPS_SLACK_API_H_ */

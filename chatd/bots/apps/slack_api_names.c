@@ -1,7 +1,7 @@
-/* chatd/bots/slack_api_names.c -- finds the chats and messages that a Slack app names; see
+/* chatd/bots/apps/slack_api_names.c -- finds the chats and messages that a Slack app names; see
  * slack_api.h. */
-#include "chatd/bots/channel_names.h"
-#include "chatd/bots/slack_api.h"
+#include "chatd/bots/apps/channel_names.h"
+#include "chatd/bots/apps/slack_api.h"
 
 enum { NAME_BYTES_MAX = 1024 }; /* Longer than any group's title. */
 

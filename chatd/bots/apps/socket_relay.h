@@ -1,10 +1,10 @@
-/* chatd/bots/socket_relay.h -- carries Socket Mode's messages between front-ends, in pieces that
- * fit into signals. Delivery is best effort.
+/* chatd/bots/apps/socket_relay.h -- carries Socket Mode's messages between front-ends, in pieces
+ * that fit into signals. Delivery is best effort.
  *
  * Format: a piece is u64 recipient, u64 call, varint total size, varint offset, and the bytes.
  * Thread: the worker's. */
-#ifndef CHATD_BOTS_SOCKET_RELAY_H_
-#define CHATD_BOTS_SOCKET_RELAY_H_
+#ifndef CHATD_BOTS_APPS_SOCKET_RELAY_H_
+#define CHATD_BOTS_APPS_SOCKET_RELAY_H_
 
 #include "raft/client/client.h"
 
@@ -28,4 +28,4 @@ struct socket_inbox {
 uint64_t socket_relay_receive(struct socket_inbox *inbox, struct slice signal, struct buf *out);
 void socket_inbox_free(struct socket_inbox *inbox);
 
-#endif /* CHATD_BOTS_SOCKET_RELAY_H_ */
+#endif /* CHATD_BOTS_APPS_SOCKET_RELAY_H_ */

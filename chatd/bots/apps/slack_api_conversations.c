@@ -1,5 +1,5 @@
-/* chatd/bots/slack_api_conversations.c -- the methods conversations.*; see slack_api.h. */
-#include "chatd/bots/slack_api.h"
+/* chatd/bots/apps/slack_api_conversations.c -- the methods conversations.*; see slack_api.h. */
+#include "chatd/bots/apps/slack_api.h"
 #include "chatd/proto/base64.h"
 
 enum { FOUND_MAX = 100, LISTED_MAX = 200, MESSAGES_MAX = 200, MEMBERS_MAX = 1000 };

@@ -1,10 +1,11 @@
-/* chatd/bots/socket_relay.c -- see socket_relay.h. It also has socket_fetch of socket_mode.h. */
-#include "chatd/bots/socket_relay.h"
+/* chatd/bots/apps/socket_relay.c -- see socket_relay.h. It also has socket_fetch of socket_mode.h.
+ */
+#include "chatd/bots/apps/socket_relay.h"
 
 #include <stdio.h>
 
 #include "chatd/bots/app_call.h"
-#include "chatd/bots/socket_mode.h"
+#include "chatd/bots/apps/socket_mode.h"
 #include "log/base/bytes.h"
 
 enum {

@@ -1,12 +1,12 @@
-/* chatd/bots/app_events.c -- see app_events.h. This file decides which chat is due, and app_page.c
- * delivers a page of it. */
-#include "chatd/bots/app_events.h"
+/* chatd/bots/apps/app_events.c -- see app_events.h. This file decides which chat is due, and
+ * app_page.c delivers a page of it. */
+#include "chatd/bots/apps/app_events.h"
 
 #include <stdlib.h>
 #include <uthash.h>
 #include <utlist.h>
 
-#include "chatd/bots/app_page.h"
+#include "chatd/bots/apps/app_page.h"
 #include "chatd/db/watch.h"
 #include "chatd/worker.h"
 #include "log/base/bytes.h"

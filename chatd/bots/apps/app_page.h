@@ -1,7 +1,7 @@
-/* chatd/bots/app_page.h -- delivers the next page of one chat's events to a Slack app, for
+/* chatd/bots/apps/app_page.h -- delivers the next page of one chat's events to a Slack app, for
  * app_events.c. Thread: the worker's. */
-#ifndef CHATD_BOTS_APP_PAGE_H_
-#define CHATD_BOTS_APP_PAGE_H_
+#ifndef CHATD_BOTS_APPS_APP_PAGE_H_
+#define CHATD_BOTS_APPS_APP_PAGE_H_
 
 #include "chatd/bots/action_server.h"
 
@@ -29,4 +29,4 @@ struct app_page {
 /* Advance page->progress. After an error, the caller should pause before it tries again. */
 MUST_CHECK int app_page_deliver(const struct app_page *page);
 
-#endif /* CHATD_BOTS_APP_PAGE_H_ */
+#endif /* CHATD_BOTS_APPS_APP_PAGE_H_ */

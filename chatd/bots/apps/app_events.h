@@ -1,4 +1,4 @@
-/* chatd/bots/app_events.h -- delivers to each Slack app the events of all its bot's chats,
+/* chatd/bots/apps/app_events.h -- delivers to each Slack app the events of all its bot's chats,
  * including direct messages. `parley app add` creates such an app (action_server.h).
  *
  * The front-end to which an app is assigned follows the bot's list of chats, and their heads. It
@@ -6,8 +6,8 @@
  * its order. The position in a chat is stored in the bot's stream. Delivery is at least once.
  * Thread: the worker's. Bounds: one task and APP_CHATS_MAX subscriptions for each app. Tests:
  * web_slack_apps_test. */
-#ifndef CHATD_BOTS_APP_EVENTS_H_
-#define CHATD_BOTS_APP_EVENTS_H_
+#ifndef CHATD_BOTS_APPS_APP_EVENTS_H_
+#define CHATD_BOTS_APPS_APP_EVENTS_H_
 
 struct apps;
 struct worker;
@@ -19,4 +19,4 @@ struct apps *apps_begin(struct worker *worker);
 void apps_stop(struct apps *apps);
 void apps_end(struct apps *apps);
 
-#endif /* CHATD_BOTS_APP_EVENTS_H_ */
+#endif /* CHATD_BOTS_APPS_APP_EVENTS_H_ */

@@ -1,4 +1,4 @@
-/* chatd/bots/slack_api_files.c -- the methods that upload files; see slack_api.h.
+/* chatd/bots/apps/slack_api_files.c -- the methods that upload files; see slack_api.h.
  *
  *     files.getUploadURLExternal -> POST the bytes (chatd/files/http.c)
  *         -> files.completeUploadExternal
@@ -6,7 +6,7 @@
  * An app names the channel only in the last step, so until then the file belongs to the bot's chat
  * with itself. */
 #include "chatd/bots/app_reply.h"
-#include "chatd/bots/slack_api.h"
+#include "chatd/bots/apps/slack_api.h"
 #include "chatd/files/file.h"
 #include "chatd/net/transport_socket.h"
 
