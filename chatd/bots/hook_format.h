@@ -17,7 +17,7 @@ enum { LEVEL_HOOK_FORMATS = 15 };
 #define WHY_NO_GITHUB_MENTIONS "a webhook in GitHub's format never mentions anyone"
 
 struct stored_hook {
-    struct slice hash; /* Of the secret in the URL. */
+    struct slice hash; /* The hash of the secret in the URL. */
     struct slice chat;
     enum hook_format format;
     struct slice secret; /* GitHub signs its requests with it. Empty for the other formats. */

@@ -15,7 +15,7 @@
 struct invocation {
     struct slice chat, name, bot, user; /* A click has no name. */
     seq_t message, thread;              /* The clicked message and its thread's root, or 0. */
-    struct slice private_id; /* Of the clicked private reply, or for the replies to the command. */
+    struct slice private_id; /* Identifies the clicked private reply, or the command's replies. */
 };
 
 /* Create a response URL for the invocation. *path receives the URL's path, in the task's memory.

@@ -11,7 +11,7 @@ struct worker;
 struct app_progress {
     seq_t done;
     seq_t mention_due;       /* This message was delivered, but its `app_mention` was not. */
-    unsigned failures_count; /* Of the attempts to deliver the next event. */
+    unsigned failures_count; /* Failed attempts to deliver the next event. */
     int last_status;
     bool loaded;
 };

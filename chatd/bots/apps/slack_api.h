@@ -21,7 +21,7 @@ struct api_call {
     json_t *args;
     bool incomplete; /* `args` was too large, and lacks some of the request. */
     json_t *result;  /* The members of a successful response. */
-    int last_status; /* Of the latest api_ask. */
+    int last_status; /* The status of the latest api_ask. */
     seq_t visible;   /* The first event that the bot may read, after api_find_message. */
 
     json_t *metadata; /* The fields from here on are private. */
