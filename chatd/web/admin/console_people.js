@@ -9,26 +9,26 @@ import { html, inviteDialog, mayReset, nothing, portrait, resetDialog } from './
 import { labeledName, repeat, showMenu, silenceMenu, t, toast } from './console_kit.js';
 import { attempt, List, named, rowMenu, select } from './console_parts.js';
 import { Selection } from './console_selection.js';
-import { Totals } from './console_totals.js';
+import { countUsers, totalsLine } from './console_totals.js';
 import { welcomeAction, welcomeEveryone, welcomeNote, welcomeUsers } from './console_welcome.js';
 
 /** @import { Account } from '../../js/users/admin.js' */
 /** @import { App } from '../app/app.js' */
-/** @typedef {{app: App, totals: Totals, selection: Selection, erased: (user: Account) => void}} People */
+/** @typedef {{app: App, selection: Selection, erased: (user: Account) => void}} People */
 
 /** @param {People} people @param {Account} user @param {Account['rank']} rank */
-async function setRole({ app, totals, selection }, user, rank) {
+async function setRole({ app, selection }, user, rank) {
     await app.client.admin.setRole(user.u, rank);
-    totals.apply(user, { rank });
+    user.rank = rank;
     if (rank !== 'guest') user.guest_until = undefined;
     app.client.people.want(user.u);
     if (rank === 'admin') selection.set([user], false);
 }
 
 /** @param {People} people @param {Account} user @param {boolean} active */
-async function setActive({ app, totals }, user, active) {
+async function setActive({ app }, user, active) {
     await app.client.admin.setActive(user.u, active);
-    totals.apply(user, { active });
+    user.active = active;
     app.client.people.want(user.u);
 }
 
@@ -225,15 +225,16 @@ const CLEARED = {
 /** @param {App} app @returns {import('./console_parts.js').Screen} */
 export function peopleScreen(app) {
     const { client } = app;
-    const [totals, selection] = [new Totals(), new Selection(() => app.schedule())];
+    const selection = new Selection(() => app.schedule());
     /** @param {Account} user */
     const erased = (user) => {
         selection.set([user], false);
         list.pager.reload();
     };
-    const people = { app, totals, selection, erased };
+    const people = { app, selection, erased };
     let filter = 'all';
-    totals.load(app);
+    // A list of one row, so that the totals are counted again whenever the table is reloaded.
+    const totals = new List(app, async () => ({ items: [await countUsers(app)] }));
     const list = new List(app, async (q, from) => {
         /** @type {{users: Account[], next?: string}} */
         const { users, next } = await client.admin.users({ q, filter, from });
@@ -261,6 +262,7 @@ export function peopleScreen(app) {
     };
     const render = () => {
         list.follow();
+        totals.follow();
         return html`<div class="toolbar">
                 ${list.search(t('Search by name or email'))}
                 ${select(t('Filter'), filters, filter, choose)}
@@ -276,14 +278,14 @@ export function peopleScreen(app) {
                     ${t('Send welcome emails')}
                 </button>
             </div>
-            ${totals.render()}
+            ${totalsLine(totals.pager.items[0])}
             ${list.pager.items.length > 0 ? table(people, list.pager.items) : nothing}
             ${list.pager.footer(emptyState('people', t('No results')))}
             ${selection.render((event) => showMenu(t('Actions'), event, actionsForSelection(people)))}`;
     };
     const close = () => {
         list.pager.stop();
-        totals.stop();
+        totals.pager.stop();
     };
     return { render, close };
 }

@@ -2,60 +2,37 @@
 
 import { html, nothing, t } from './console_kit.js';
 
-/** @import { Account } from '../../js/users/admin.js' */
 /** @typedef {'admins' | 'members' | 'guests' | 'deactivated'} Group */
+/** @typedef {Record<Group, number>} Totals */
 
 /** @type {Group[]} */
 const GROUPS = ['admins', 'members', 'guests', 'deactivated'];
 
-/** @param {Account} user @returns {Group} */
-const groupOf = ({ active, rank }) => (active ? `${rank}s` : 'deactivated');
+/** @param {import('../app/app.js').App} app @returns {Promise<Totals>} */
+export async function countUsers({ client }) {
+    const totals = { admins: 0, members: 0, guests: 0, deactivated: 0 };
+    /** @type {string | undefined} */
+    let from;
+    do {
+        const page = await client.session.request('admin.users.count', { from });
+        for (const group of GROUPS) totals[group] += page[group];
+        from = page.next;
+    } while (from);
+    return totals;
+}
 
-export class Totals {
-    /** @type {Record<Group, number> | null} */
-    #counts = null;
-    #stopped = false;
-
-    /** @param {import('../app/app.js').App} app */
-    async load(app) {
-        const { session } = app.client;
-        const counts = { admins: 0, members: 0, guests: 0, deactivated: 0 };
-        /** @type {string | undefined} */
-        let from;
-        do {
-            // The list works without its totals, and reports a lost connection itself.
-            const page = await session.request('admin.users.count', { from }).catch(() => null);
-            if (!page || this.#stopped) return;
-            for (const group of GROUPS) counts[group] += page[group];
-            from = page.next;
-        } while (from);
-        this.#counts = counts;
-        app.schedule();
-    }
-
-    stop() {
-        this.#stopped = true;
-    }
-
-    /** Updates a user and the totals, without counting again. @param {Account} user @param {Partial<Account>} change */
-    apply(user, change) {
-        if (this.#counts) this.#counts[groupOf(user)]--;
-        Object.assign(user, change);
-        if (this.#counts) this.#counts[groupOf(user)]++;
-    }
-
-    render() {
-        if (!this.#counts) return nothing;
-        const { admins, members, guests, deactivated } = this.#counts;
-        const parts = [
-            [t('Everyone'), admins + members + guests + deactivated],
-            [t('Administrators'), admins],
-            [t('Members'), members],
-            [t('Guests'), guests],
-            [t('Deactivated'), deactivated],
-        ];
-        return html`<p class="toolbar quiet-text">
-            ${parts.map(([label, n]) => html`<span>${label} <b>${n.toLocaleString()}</b></span>`)}
-        </p>`;
-    }
+/** @param {Totals | undefined} totals */
+export function totalsLine(totals) {
+    if (!totals) return nothing;
+    const { admins, members, guests, deactivated } = totals;
+    const parts = [
+        [t('Everyone'), admins + members + guests + deactivated],
+        [t('Administrators'), admins],
+        [t('Members'), members],
+        [t('Guests'), guests],
+        [t('Deactivated'), deactivated],
+    ];
+    return html`<p class="toolbar quiet-text">
+        ${parts.map(([label, n]) => html`<span>${label} <b>${n.toLocaleString()}</b></span>`)}
+    </p>`;
 }

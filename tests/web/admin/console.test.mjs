@@ -166,6 +166,7 @@ test('people from several searches are changed at once, and a refusal stops nobo
     await press('Make guest', dialog());
     await page.getByText('Not changed: Colleague 150').waitFor();
     await page.getByText('Guests 11').waitFor();
+    await page.getByText('Administrators 3').waitFor(); // The totals include the operator's change.
     assert.equal((await boss.ask('admin.users', { filter: 'guests' })).users.length, 11);
 
     await page.getByLabel('Select Colleague 150').click(); // An administrator then has no checkbox.
