@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "admin/cli/size_text.h"
 #include "admin/config/defaults.h"
 #include "chatd/net/outgoing.h"
 #include "chatd/proto/json.h"
@@ -346,11 +347,11 @@ static void run_slots(struct downloader *downloader, sqlite3_stmt *row)
                 send_request(slot);
             busy |= more || slot->state != SLOT_FREE;
         }
-        output_progress(
-            "downloading: %" PRIu64 " of %" PRIu64 " (%" PRIu64 " MB)%s", downloader->done_count,
-            downloader->total_count, downloader->done_bytes / 1000000,
-            now_ms(downloader) < downloader->paused_until_ms ? ", waiting for Slack's rate limit"
-                                                             : "");
+        output_progress("downloading: %" PRIu64 " of %" PRIu64 " (%s)%s", downloader->done_count,
+                        downloader->total_count, SIZE_TEXT(downloader->done_bytes),
+                        now_ms(downloader) < downloader->paused_until_ms
+                            ? ", waiting for Slack's rate limit"
+                            : "");
         if (busy) (void)cli_run(downloader->import->link, &downloader->answered, TICK_MS);
     }
     (void)sqlite3_reset(row);
@@ -425,12 +426,12 @@ static int check_attachments(struct import *import)
 int download_missing(struct import *import)
 {
     struct stage *stage = &import->stage;
-    sqlite3_stmt *row = stage_query(stage, "SELECT count(*), total(size) / 1e6" MISSING, "");
+    sqlite3_stmt *row = stage_query(stage, "SELECT count(*), total(size)" MISSING, "");
     uint64_t count = (uint64_t)stage_number(stage, row);
     if (count == 0) return 0;
-    output_note("parley: %s %" PRIu64 " file%s (%.0f MB) to %s\n",
+    output_note("parley: %s %" PRIu64 " file%s (%s) to %s\n",
                 import->dry_run ? "would download" : "downloading", PLURAL(count),
-                sqlite3_column_double(row, 1), import->folder);
+                SIZE_TEXT((uint64_t)sqlite3_column_int64(row, 1)), import->folder);
     if (import->dry_run) {
         stage_do(stage, "UPDATE downloads SET why = 'this is a dry run'", "");
         return 0;

@@ -43,11 +43,15 @@ int emoji_read_slack(struct import *import)
         stage_list(import, json_object_get(response, "emoji"));
     else if (fetch)
         rv = cli_fail(EXIT_FAILED,
-                      "nothing was imported, because Slack's emoji.list failed: %.300s. The token "
-                      "must be valid, and have the scopes emoji:read and files:read",
+                      "nothing was imported, because Slack's emoji.list failed: %.300s. This "
+                      "needs a connection to slack.com, and a valid token with the scopes "
+                      "emoji:read and files:read",
                       why ?: "the list cannot be read");
     else
-        output_note("parley: Slack exports no custom emoji; add --slack-token-file to get them\n");
+        output_note(
+            "parley: Slack exports no custom emoji; to get them, import with "
+            "--slack-token-file%s\n",
+            import->downloads ? "" : " and without --no-download");
     json_decref(response);
     return rv;
 }

@@ -192,7 +192,7 @@ static void add_linked_text(struct plan *plan, sqlite3_stmt *event, struct event
 }
 
 /* Build the payload of a message, an edit or a PLAN_LATE_FILE. */
-static int build_message(struct plan *plan, sqlite3_stmt *event, bool threaded,
+static int build_message(struct plan *plan, sqlite3_stmt *event, const struct plan_step *step,
                          struct event_draft *draft)
 {
     json_t *files = list_of(event, PLAN_FILES);
@@ -204,7 +204,7 @@ static int build_message(struct plan *plan, sqlite3_stmt *event, bool threaded,
         add_linked_text(plan, event, draft);
     else if (kind != PLAN_LATE_FILE)
         buf_append(draft->text, sql_text(event, PLAN_TEXT));
-    if (kind == EVENT_MSG) add_mentions(plan, event, threaded && !is_broadcast(event), draft);
+    if (kind == EVENT_MSG) add_mentions(plan, event, step->threaded && !is_broadcast(event), draft);
     for (size_t i = 0; i < json_array_size(files) && err == 0; i++)
         if (kind != PLAN_LATE_FILE || i == (size_t)sqlite3_column_int(event, PLAN_FILE))
             err = add_file(plan, event, json_array_get(files, i), draft);
@@ -214,6 +214,13 @@ static int build_message(struct plan *plan, sqlite3_stmt *event, bool threaded,
     if (linked)
         links_write_channels(plan->stage, buf_bytes(draft->text), stage_text(event, PLAN_LINKS),
                              out);
+    if (step->quoted != 0) {
+        out_key(out, "quote");
+        out_object(out);
+        out_key_uint(out, "s", step->quoted);
+        out_key_uint(out, "ts", (uint64_t)sqlite3_column_int64(event, PLAN_AT));
+        out_object_end(out);
+    }
     /* The author has not edited the message, so clients should not say so. */
     if (kind == EVENT_EDIT && edited_ms == 0) out_key_bool(out, "link_only", true);
     if (id_is_bot(sql_text(event, PLAN_USER)) && sql_text(event, PLAN_NAME).len > 0)
@@ -357,9 +364,10 @@ static int send_event(struct import_attempt *attempt, sqlite3_stmt *event,
     if (kind == EVENT_REACT || kind == EVENT_PIN)
         build_change(event, &draft);
     else
-        err = build_message(attempt->plan, event, step->threaded, &draft);
+        err = build_message(attempt->plan, event, step, &draft);
     add_time(attempt, event, &draft);
-    if (step->to != 0) out_key_uint(draft.payload, "to", step->to);
+    /* In a thread, only this field marks a late file (is_late_file in stored.c). */
+    if (step->quoted != 0 && step->threaded) out_key_uint(draft.payload, "to", step->quoted);
     if (err == 0) send_record(attempt, event, step, &draft);
     if (err == 0 && attempt->plan->hold_version != 0 && hold_keeps_change((unsigned)kind))
         err = preserve_change(attempt, &draft);

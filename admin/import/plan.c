@@ -143,7 +143,7 @@ static struct plan_step decide_file(struct plan *plan, sqlite3_stmt *event, seq_
     return (struct plan_step){.state = present ? PLAN_PRESENT : PLAN_SENT,
                               .ref = root != 0 ? root : message,
                               .threaded = root != 0,
-                              .to = root != 0 ? message : 0};
+                              .quoted = message};
 }
 
 /* Decide whether to import an edit. It never overrides a later edit, or an edit that was made in

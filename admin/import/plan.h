@@ -112,7 +112,7 @@ struct plan_step {
     enum plan_state state; /* PLAN_SENT means that the event should be written. */
     seq_t ref;
     bool threaded; /* `ref` is the root of the event's thread. */
-    seq_t to;      /* For a PLAN_LATE_FILE in a thread, the message that the file belongs to. */
+    seq_t quoted;  /* For a PLAN_LATE_FILE, the message that the file belongs to. */
 };
 /* Decide whether and how to write the current row of plan_pending as record `seq`. */
 struct plan_step plan_decide(struct plan *plan, sqlite3_stmt *event, seq_t seq);

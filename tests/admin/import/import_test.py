@@ -328,7 +328,7 @@ class Downloads(unittest.TestCase):
         archive = self.archive("dl", files, is_custom_image=True, image_72="https://avatars.slack-edge.com/72",
                                image_192="https://avatars.slack-edge.com/192")
         options = "--slack-token-file", WORK / "slack.token"
-        self.assertIn("would download 7 files (1 MB)", self.run_import(archive, *options, "--dry-run"))
+        self.assertIn("would download 7 files (1.2 MB)", self.run_import(archive, *options, "--dry-run"))
         self.assertEqual(self.slack.requests, [])
 
         self.assertRegex(self.run_import(archive, *options), r"no longer has them\): 2, such as FGONE.bin; api")

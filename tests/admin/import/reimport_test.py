@@ -145,6 +145,7 @@ class Later(unittest.TestCase):
         self.assertEqual((root["r"], root["pin"], root["t"][0]), ([["\U0001f44b", 1, False]], True, 1))
         self.assertEqual((typo["e"]["b"]["text"], missed["at"]), ("fixed", (THEN + 20) * 1000))
         self.assertEqual((file["re"], file["at"]), (plan["s"], plan["at"]))
+        self.assertEqual(file["b"]["quote"], {"s": plan["s"], "ts": plan["at"]})
         self.assertEqual(alice.download(chat, file["media"][0]["id"]), b"two")
         # Bob had read everything. Alice has not read his message, and that must not change.
         self.assertEqual((bob.chats()["repair"]["unread"], bob.chats()["repair"]["ment"]), (0, 0))
