@@ -6,6 +6,8 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "log/base/level.h"
+
 static bool confirmed; /* --yes */
 
 static int set_confirmed(void *options, const char *value, const char **why)
@@ -46,7 +48,7 @@ bool prompt_continue(struct cli_link *link)
     return yes;
 }
 
-static const char *undo_text = "This cannot be undone.";
+static const char *undo_text;
 
 void prompt_set_undo(const char *text)
 {
@@ -61,12 +63,17 @@ int prompt_deletion(struct cli_link *link, const char *format, ...)
     CHECK(vasprintf(&text, format, args) >= 0);
     va_end(args);
     int rv = 0;
-    if (confirmed) {
+    if (undo_text != nullptr && client_level(link->client) < LEVEL_UNDELETE) {
+        rv = cli_fail(EXIT_FAILED,
+                      "%s Nothing was changed, because that cannot be undone below cluster level "
+                      "%d. Run `parley cluster upgrade` first, or add --now",
+                      text, LEVEL_UNDELETE);
+    } else if (confirmed) {
         if (!output_is_json()) fprintf(stderr, "%s\n", text);
     } else if (!prompt_possible()) {
         rv = cli_fail(EXIT_USAGE, "%s Nothing was changed: pass --yes to confirm", text);
     } else {
-        fprintf(stderr, "%s %s ", text, undo_text);
+        fprintf(stderr, "%s %s ", text, undo_text ?: "This cannot be undone.");
         if (!prompt_continue(link)) rv = cli_fail(EXIT_USAGE, "canceled: nothing was changed");
     }
     free(text);

@@ -18,7 +18,8 @@ bool prompt_continue(struct cli_link *link);
 /* Describe what will be deleted, and get a confirmation from --yes or at the terminal. Without
  * either, refuse. Returns 0, or an exit code after printing an error. */
 PRINTF_LIKE(2, 3) MUST_CHECK int prompt_deletion(struct cli_link *link, const char *format, ...);
-/* Replace "This cannot be undone." in that prompt. `text` is borrowed. */
+/* Replace "This cannot be undone." in that prompt. `text` is borrowed. The deletion is then
+ * refused if the cluster's level is too low to undo it. */
 void prompt_set_undo(const char *text);
 
 #endif /* ADMIN_CLI_PROMPT_H_ */

@@ -4,7 +4,6 @@
 #include "admin/data/deletion_preview.h"
 #include "chatd/db/group_state.h"
 #include "log/base/escape.h"
-#include "log/base/level.h"
 
 /* How many times to try the change. It is retried after a concurrent write or a leader change. */
 enum { ATTEMPTS_MAX = 8 };
@@ -43,8 +42,7 @@ static int preview_deletion(struct cli_link *link, const struct group_state *sta
 {
     bool is_done = state->deleted && (!now || state->hidden_until_ms == 0);
     if (state->held || (is_done && !dry_run)) return 0;
-    if (!now && client_level(link->client) >= LEVEL_UNDELETE)
-        prompt_set_undo("`parley chat restore` can undo this for 7 days.");
+    if (!now) prompt_set_undo("`parley chat restore` can undo this for 7 days.");
     struct buf *name = task_buf(link->task);
     buf_u8(name, '"');
     escape_text(state->title.len > 0 ? state->title : state->chat, name);
@@ -77,8 +75,7 @@ static int run(struct cli *cli, enum group_action action, bool dry_run)
                         "that with `parley retention` first",
                         chat);
     if (err != 0) return cli_fail(EXIT_FAILED, "%s: %s", chat, err_text(err));
-    if (action == GROUP_DELETE && !state.deleted &&
-        client_level(cli->link->client) >= LEVEL_UNDELETE)
+    if (action == GROUP_DELETE && !state.deleted)
         output_note("parley: for 7 days, `parley chat restore %s` brings it back\n", chat);
     return output_result(json_pack("{s:s, s:o, s:O*}", "c", chat, "seq", json_of_uint(state.last),
                                    "deleting", amount),

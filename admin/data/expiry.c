@@ -5,6 +5,7 @@
 #include "admin/cli/prompt.h"
 #include "chatd/admin/expiry.h"
 #include "chatd/db/cluster.h"
+#include "chatd/proto/ids.h"
 
 /* Stop counting after this long, and show the confirmation prompt. */
 enum { COUNT_MS_MAX = 10 * 1000 };
@@ -31,9 +32,9 @@ json_t *expiry_print_undo(struct task *task, struct retention_undo undo, const c
     return json_pack("{s:I, s:s}", "until_ms", (json_int_t)undo.until_ms, "policy", policy);
 }
 
-static void announce_undo(struct cli_link *link, struct slice stream, struct expiry_options options)
+static void announce_undo(struct slice stream, struct expiry_options options)
 {
-    if (!options.now && retention_has_undo(link->task, stream))
+    if (!options.now && (stream.len == 0 || chat_parse(stream, nullptr, nullptr) != CHAT_INVALID))
         prompt_set_undo("--undo can bring them back for 7 days.");
 }
 
@@ -65,7 +66,7 @@ int expiry_review_default(struct cli_link *link, enum retention_kind kind, uint6
     struct expiry_count count = {0};
     int err = expiry_of_default(link->task, kind, days, options.now,
                                 options.dry_run ? INT64_MAX : COUNT_MS_MAX, &count);
-    announce_undo(link, slice_str(""), options);
+    announce_undo(slice_str(""), options);
     return review(link, &count, err, options.dry_run, amount);
 }
 
@@ -77,6 +78,6 @@ int expiry_review_policy(struct cli_link *link, struct slice stream, struct rete
     int err = db_get(link->task, stream, slice_str(KEEP_HOLD), &hold);
     if (err == 0 && hold.version == 0)
         err = expiry_of_policy(link->task, stream, policy, options.now, &count);
-    announce_undo(link, stream, options);
+    announce_undo(stream, options);
     return review(link, &count, err, options.dry_run, amount);
 }

@@ -79,6 +79,7 @@ class Archive:
         else:
             self.assert_chats("at the end")
             self.parley("cert", "revoke", "operator", "ben").want("old nodes would ignore it", 1, "cluster upgrade")
+            self.parley("retention", DIRECT, "--bytes", 1, "--yes").want("it could not be undone", 1, "--now")
         self.raise_level()
         until(lambda: request("/readyz")[0] == 200, "the front-end is ready")
         self.assert_chats("at the end")
