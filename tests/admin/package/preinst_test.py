@@ -16,7 +16,7 @@ class Preinst(unittest.TestCase):
         package = self.root / "package"
         (package / "usr/logd").touch()
         (package / "DEBIAN/control").write_text(
-            "Package: parley-logd\nVersion: 1\nArchitecture: all\nMaintainer: test\nDescription: test\n")
+            "Package: parley-logd\nVersion: 0.5\nArchitecture: all\nMaintainer: test\nDescription: test\n")
         (package / "DEBIAN/preinst").write_bytes((TOP / "admin/package/preinst").read_bytes())
         for path in package / "DEBIAN", package / "DEBIAN/preinst":
             path.chmod(0o755)
@@ -86,6 +86,17 @@ class Preinst(unittest.TestCase):
         self.assertIn("backups have no key", self.install())
         (etc / "backup.env").write_text("PARLEY_BACKUP_DIR=/backup\nPARLEY_BACKUP_OPTIONS=--key /backup.key\n")
         self.assertEqual(self.install(), "")
+
+    def test_daemons_that_would_stop_serving_without_tls_are_named(self):
+        self.assertEqual(self.install(), "")  # Only an upgrade is checked.
+        for name, listen, fix in [("logd.ini", "peer", "cluster-tls = off"), ("chatd.ini", "listen", "plain-http = any")]:
+            with self.subTest(name=name):
+                file = self.root / "etc/parley" / name
+                file.write_text(f"{listen} = 0.0.0.0:7000\n")
+                self.assertIn(fix, self.install())
+                for text in f"{listen} = 0.0.0.0:7000\n{fix}\n", f"{listen} = [::1]:7000\n":
+                    file.write_text(text)
+                    self.assertEqual(self.install(), "")
 
     def test_files_that_the_daemons_cannot_read_are_named(self):
         for name, encoding, refused in [("chatd.ini", "utf-8-sig", False), ("chatd.ini", "latin-1", True),
