@@ -459,6 +459,32 @@ static bool is_successor_folder(const struct restore_job *job, const struct back
     return found;
 }
 
+/* Open this machine's repository, if it has later revocations than the backup's folder, which is
+ * then a copy. The repository may well be lost, so that is no error. */
+static bool open_later_repository(struct restore_job *job, struct backup_folder *out)
+{
+    const struct folder_options none = {"", "", "", "", "", "", .writes = false};
+    struct revocations own = {0}, later = {0};
+    struct backup_folder repository;
+    if (scheduled_folder(job->link.task)[0] == '\0') return false;
+    bool found = folder_find(&none, &job->link, nullptr, &repository) == 0 &&
+                 !is_same_series(&job->folder, &repository) && repository_exists(&repository) &&
+                 series_enter_revocations(&repository) == 0 &&
+                 revocations_read(&repository, &later) == 0 &&
+                 revocations_read(&job->folder, &own) == 0 && later.cluster == own.cluster &&
+                 later.time_ms > own.time_ms &&
+                 lineage_follows(buf_bytes(&later.lineage), buf_bytes(&own.lineage));
+    revocations_free(&own);
+    revocations_free(&later);
+    if (found) {
+        output_note("parley: taking later revocations from %s\n", repository.path);
+        *out = repository;
+    } else {
+        folder_close(&repository);
+    }
+    return found;
+}
+
 /* Open the folder that has the latest revocations, if that is not the backup's own. */
 static int open_revocations(struct restore_job *job, struct backup_folder *out, bool *separate)
 {
@@ -469,7 +495,9 @@ static int open_revocations(struct restore_job *job, struct backup_folder *out, 
         options.key = "";
     int rv = *separate ? series_find(&options, &job->link, job->options.revocations, 0, out)
                        : successor_find(&job->folder, out, separate);
-    return rv != 0 || !*separate ? rv : series_enter_revocations(out);
+    if (rv == 0 && *separate) return series_enter_revocations(out);
+    if (rv == 0) *separate = open_later_repository(job, out);
+    return rv;
 }
 
 static int collect_revocations(struct restore_job *job)

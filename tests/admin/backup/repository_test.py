@@ -151,6 +151,20 @@ class Repository(MonthlyCase):
         cli("backup", "verify").ok()
         cli("backup", "verify", "backups", "--key", old_key).want("the old key", 1, "--key does not match")
 
+    def test_a_copy_is_restored_with_the_later_revocations_of_the_repository(self) -> None:
+        cli("backup", "init", "backups").ok()
+        seq = self.alice.send(CHAT, "deleted later")
+        self.alice.send(CHAT, "kept")
+        cli("backup").ok()
+        cli("backup", "usb", "--key", "etc/recovery.json").ok()
+        self.alice.send(CHAT, k="del", re=seq)
+        cli("backup", "revocations").ok()
+        os.rename("backups", "lost")
+        self.assertIn("revocations_ms", cli("restore", "usb", "--dry-run", "--json").ok().json)
+        os.rename("lost", "backups")
+        self.restore("usb")
+        self.assertEqual(self.texts(CHAT), ["kept"])
+
     def test_a_folder_that_gets_the_backups_back_has_no_successor(self) -> None:
         for folder in "first", "second", "first":
             cli("backup", "init", folder).ok()
