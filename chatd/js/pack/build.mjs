@@ -18,6 +18,7 @@ const packed = path.join(folder, 'package');
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 const { devDependencies, scripts, ...about } = JSON.parse(await readFile('package.json', 'utf8'));
+about.version = (await run('../../admin/version')).stdout.split('+')[0].trim();
 const BROWSERS = ['chrome110', 'firefox115', 'safari16.4'];
 const PEERS = ['@matrix-org/matrix-sdk-crypto-wasm', 'fake-indexeddb'];
 about.peerDependencies = Object.fromEntries(PEERS.map((name) => [name, devDependencies[name]]));

@@ -47,8 +47,9 @@ const tokenOf = async (user) => (await cluster.parley('token', user)).trim();
 
 /* Scripts in the target folder import the installed module. pip builds in its source, so it gets a copy. */
 async function installPython(target) {
-    const source = path.join(folder, 'source');
-    await cp(path.join(top, 'chatd/python'), source, { recursive: true });
+    for (const name of ['CMakeLists.txt', 'chatd/python'])
+        await cp(path.join(top, name), path.join(folder, 'source', name), { recursive: true });
+    const source = path.join(folder, 'source/chatd/python');
     const offline = ['--no-index', '--no-build-isolation', '--disable-pip-version-check'];
     await run('/usr/bin/python3', ['-m', 'pip', 'install', ...offline, '--target', target, source]);
 }
@@ -71,6 +72,14 @@ before(async () => {
     );
     const installed = path.join(folder, 'node_modules/parley-client/node.js');
     library = await import(pathToFileURL(installed).href);
+});
+
+test('both libraries have the version of the programs', async () => {
+    const [version] = /[\d.]+/.exec((await run(PARLEY, ['--version'])).stdout);
+    const manifest = path.join(folder, 'node_modules/parley-client/package.json');
+    assert.equal(JSON.parse(await readFile(manifest, 'utf8')).version, version);
+    const installed = await readdir(path.join(folder, 'python'));
+    assert.match(installed.join(), new RegExp(`parley_client-${RegExp.escape(version)}[.-]`));
 });
 
 after(async () => {
