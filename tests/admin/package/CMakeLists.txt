@@ -10,7 +10,7 @@ parley_add_test(join_test process COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/join_test.
 parley_add_test(failover_soak soak-system COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/failover_test.py
   NEEDS release test_packages)
 kit_test(arm64_soak soak-system arm64_test)
-script_test(git_url_test soak-system)
+parley_add_test(release_soak soak-system COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/release_test TIMEOUT 3600)
 foreach(release 12 13)
   parley_add_test(debian_${release}_soak soak-system
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/debian_test ${release} TIMEOUT 7200)
