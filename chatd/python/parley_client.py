@@ -287,6 +287,31 @@ class _Job:
         self.futures: list[_Future] = []
 
 
+class _UnflushedStderr:
+    """Stands in for sys.stderr once queued writes are lost. Python exits with code 120 if its last flush of this
+    stream fails. An exit handler cannot set the code, and os._exit() would skip the program's own cleanup."""
+
+    def __init__(self, stream: object) -> None:
+        self._stream: Any = stream
+        self._pid = os.getpid()
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._stream, name)
+
+    def flush(self) -> None:
+        self._stream.flush()
+        if sys.is_finalizing() and self._pid == os.getpid():
+            raise OSError("queued writes were lost")
+
+
+def _report_loss(what: str) -> None:
+    if sys.stderr is None:
+        return
+    print(f"parley: {what}", file=sys.stderr)
+    if not isinstance(sys.stderr, _UnflushedStderr):
+        sys.stderr = _UnflushedStderr(sys.stderr)
+
+
 class _Failures:
     """The queued writes that have failed since the last flush()."""
 
@@ -309,14 +334,14 @@ class _Failures:
             raise first[1]
 
     def report(self, pid: int, queues: Collection[str]) -> None:
-        """Print what the program would otherwise never learn, when it exits or drops its client."""
+        """Report what the program would otherwise never learn, when it exits or drops its client."""
         if pid != os.getpid():
             return
         if self.first and self.unseen:
-            print(f"parley: {self.count} of the queued writes failed, and flush() was not called. The first was to "
-                  f"{self.first[0]}: {self.first[1]!r}", file=sys.stderr)
+            _report_loss(f"{self.count} of the queued writes failed, and flush() was not called. The first was to "
+                         f"{self.first[0]}: {self.first[1]!r}")
         if queues:
-            print("parley: the program ended before all queued writes were acknowledged", file=sys.stderr)
+            _report_loss("the program ended before all queued writes were acknowledged")
 
 
 class _Future(Future):  # type: ignore[type-arg]
@@ -394,6 +419,22 @@ class _Window:
         with self._changed:
             self._wait(lambda: not self._queues)
         self._failures.raise_first()
+
+    def is_settled(self) -> bool:
+        """Whether every queued write has succeeded, or has an error that the program has seen."""
+        return not self._queues and not self._failures.unseen
+
+    def wait_at_most(self, seconds: float) -> None:
+        with self._changed:
+            self._changed.wait_for(lambda: not self._queues, seconds)
+
+    def settle(self) -> None:
+        """Call this before saving that an input was handled, because its output may still be queued. Unlike flush(),
+        it raises only if the program has missed an error."""
+        with self._changed:
+            self._wait(lambda: not self._queues)
+        if self._failures.unseen:
+            self._failures.raise_first()
 
     def _wait(self, condition: Callable[[], bool]) -> None:
         while not condition():
@@ -900,11 +941,16 @@ class Parley(_Link):
     def messages(self) -> Iterator[Message]:
         """Yield each message that other users send to this user's chats, once, and in order within each chat.
 
-        A message counts as handled when the next one is requested. If the script exits before that, the
-        message is delivered again on the next start. Imported messages are left out.
+        A message counts as handled when the next one is requested, and the queued sends have succeeded. If the script
+        exits before that, the message is delivered again on the next start. Imported messages are left out, and so
+        are encrypted ones, with a warning.
         """
         for event in self.events():
-            if event["k"] == "msg" and event["u"] != self.me and "at" not in event:
+            if event["k"] != "msg" or event["u"] == self.me or "at" in event:
+                continue
+            if event.get("encrypted"):
+                warnings.warn(f"skipped a message in {event['c']}: this library cannot decrypt it", stacklevel=2)
+            else:
                 yield Message(self, event)
 
     def events(self) -> Iterator[_Json]:
@@ -1071,6 +1117,7 @@ class Parley(_Link):
             yield event
             if self._unauthorized:  # The script may have caught it, but could not handle the event.
                 raise self._unauthorized
+            self._window.settle()
             self._keep(chat, event["s"])
             if self._restored:
                 return
@@ -1307,7 +1354,7 @@ class _Consumer:
     every second, and when the loop ends.
 
     A generator cannot tell `break` from an exception. So a record counts as handled only once the program requests
-    the next one, or calls done()."""
+    the next one, or calls done(). The appends that were queued until then must also have succeeded."""
 
     def __init__(self, streams: Streams, target: _Json, lease_s: float | None, on_gap: Callable[[Gap], object] | None,
                  exclusive_from: _Json | None = None, **page_fields: Any) -> None:
@@ -1343,13 +1390,21 @@ class _Consumer:
             for page in self._pages():
                 records = self.streams._records([page], self.target.get("stream"))
                 items: Iterable[Any] = [list(records)] if whole and "attachment" in page else records
+                last, settle_at = None, time.monotonic() + SAVE_EVERY_S
                 for item in items:
                     if not self._may_continue():
                         break
-                    self.current = item[-1] if whole else item
+                    last = self.current = item[-1] if whole else item
                     yield item
-                    self._latest = self._handled = self.current
-                    self.current = None
+                    if self.streams._window.is_settled():
+                        self._handled = last
+                    self._latest, self.current = last, None
+                    # Waiting after every record would keep the appends from sharing requests.
+                    if self._handled is not last and time.monotonic() >= settle_at:
+                        self.streams._window.settle()
+                        self._handled, settle_at = last, time.monotonic() + SAVE_EVERY_S
+                self.streams._window.settle()
+                self._handled = last
         except Closed:
             return
         finally:
@@ -1449,6 +1504,7 @@ class _Consumer:
             self._begin({"lease": refused.err["lease"]})
         if self._on_gap:
             self._on_gap(gap)
+            self.streams._window.settle()
         elif gap.deleted and "prefix" in self.target:  # It must not stop the consumer of all the other streams.
             self._warn(f"skipped {gap.stream}, which was deleted with unread records")
         else:
@@ -1468,7 +1524,7 @@ class _Consumer:
 
     def _progress(self) -> _Json:
         current = self.current
-        record = current if current and current._done else self._handled
+        record = current if current and current._done and self.streams._window.is_settled() else self._handled
         return {"lease": self._page["lease"], "position": record and _feed_position(self._page["partial"], record)}
 
     def _call(self, link: Streams, op: str, **fields: Any) -> _Json | None:
@@ -1500,6 +1556,8 @@ class _Consumer:
             self._stopped = True
             self.streams._consumers.discard(self)
             atexit.unregister(self._stop)
+            if self.current and self.current._done and self._pid == os.getpid():
+                self.streams._window.wait_at_most(SAVE_TIMEOUT_S)
             self.flush(last=True, leave=True)
 
     def _warn(self, what: str) -> None:
@@ -1619,7 +1677,10 @@ class Streams(_Link):
         return _Consumer(self, dict(target, consumer=consumer), lease_s, on_gap, limit=size).run(whole=True)
 
     def commit(self, stream: str, consumer: str, position: int | str, reset: bool = False) -> None:
-        """Save the position of the last record that a consumer has processed. It moves backward only with reset."""
+        """Save the position of the last record that a consumer has processed. It moves backward only with reset.
+        This first waits for the queued appends."""
+        self._check_fork()
+        self._window.settle()
         target = {"stream": stream, "consumer": consumer}
         for running in tuple(self._consumers):
             record = running.current

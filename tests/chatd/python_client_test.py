@@ -206,6 +206,12 @@ class ClientTest(unittest.TestCase):
         self.assertEqual(next(Parley(self.server.url, "t").messages()).text, "2")
         self.assertEqual(next(Parley(self.server.url, "t").events())["s"], 1)
 
+    def test_an_encrypted_message_is_skipped_with_a_warning(self):
+        self.answers["stream"] = lambda _: (200, [HELLO, inbox(2)])
+        self.answers["hist"] = lambda _: (200, {"ev": [{**event(1), "encrypted": True}, event(2)], "next": 3})
+        with self.assertWarnsRegex(UserWarning, "cannot decrypt"):
+            self.assertEqual(next(Parley(self.server.url, "t").messages()).text, "2")
+
     def test_an_answer_is_one_message_whatever_it_says_later(self):
         self.answers["stream"] = lambda _: (200, [HELLO, inbox(1)])
         self.answers["hist"] = lambda fields: history(fields, 1)

@@ -11,7 +11,7 @@ import unittest
 from collections import Counter
 from unittest import mock
 
-from kit import TOP, Cluster, at, cli, main, run, until
+from kit import TOP, WORK, Cluster, at, cli, main, run, until
 
 sys.path.insert(0, str(TOP / "chatd/python"))
 
@@ -82,9 +82,9 @@ class Window(unittest.TestCase):
     def stored(self, stream=None):
         return [record.json() for record in self.streams.read(stream or self.name)]
 
-    def stderr_of(self, script):
+    def stderr_of(self, script, code=0):
         with mock.patch.dict(os.environ, PYTHONPATH=str(TOP / "chatd/python")):
-            return run(sys.executable, "-Bc", script).ok().stderr
+            return run(sys.executable, "-Bc", script).want("the script", code).stderr
 
     def inject_faults(self, faulty_op):
         """Lose some responses, and kill the first front-end between a commit and its response."""
@@ -278,12 +278,61 @@ futures = [streams.append_async("{self.name}", [1], expect=7) for _ in range(2)]
 """
         flush = "with contextlib.suppress(parley_client.Refused): streams.flush()\n"
         for ending in "", "futures[0].exception()", "streams.close()", "del streams, futures":
-            self.assertRegex(self.stderr_of(script + ending), f"2 of the queued writes failed.* to {self.name}: ")
+            self.assertRegex(self.stderr_of(script + ending, 120), f"2 of the queued writes failed.* to {self.name}: ")
         again = "streams.append_async('a b', [1]); futures[0].exception()"
-        self.assertIn("1 of the queued writes failed", self.stderr_of(script + flush + again))
+        self.assertIn("1 of the queued writes failed", self.stderr_of(script + flush + again, 120))
+        cleanup = "import atexit, sys\natexit.register(print, 'cleanup', file=sys.stderr, flush=True)\n"
+        self.assertRegex(self.stderr_of(cleanup + script, 120), "queued writes failed.*\ncleanup\n$")
         look = "futures[0].exception()\nwith contextlib.suppress(parley_client.Refused): futures[1].result()"
         for ending in flush, look:
             self.assertEqual(self.stderr_of(script + ending), "")
+
+    def test_a_consumer_commits_no_record_before_its_queued_appends_are_stored(self):
+        source = f"{self.name}-in"
+        self.streams.append(source, range(5))
+        for record in self.streams.follow(source, consumer="copy"):
+            if record.position == 3:
+                self.streams.flush()
+                self.gate.clear()
+            self.streams.append_async(self.name, [record.json()])
+            if record.position == 5:
+                break
+        self.assertLess(self.streams.position(source, "copy"), 3)
+        self.gate.set()
+        for record in self.streams.follow(source, consumer="copy"):
+            self.streams.append_async(self.name, [record.json()])
+            if record.position == 5:
+                record.done()
+                break
+        self.assertEqual(self.streams.position(source, "copy"), 5)
+
+    def test_a_failed_append_stops_a_consumer_unless_the_program_has_seen_it(self):
+        source = f"{self.name}-in"
+        self.streams.append(source, range(3))
+        for size, commits in (1, False), (3, False), (3, True):
+            with self.assertRaises(Refused) as caught:
+                for batch in self.streams.batches("copy", stream=source, size=size):
+                    self.streams.append_async(self.name, [0], expect=7)
+                    if commits:
+                        self.streams.commit(source, "copy", batch[-1].cursor)
+                    if batch[0].position == 3:
+                        break
+            self.assertEqual((caught.exception.t, self.streams.position(source, "copy")), ("HEAD", 0))
+        for (record,) in self.streams.batches("copy", stream=source, size=1):
+            self.streams.append_async(self.name, [0], expect=7).add_done_callback(lambda one: one.exception())
+            if record.position == 3:
+                break
+        self.assertEqual(self.streams.position(source, "copy"), 2)
+
+    def test_a_message_is_not_handled_while_its_queued_reply_is_lost(self):
+        sender, token, chat = self.cluster.user("ida"), self.cluster.user("joe").token, "d/ida/joe"
+        for text in "one", "two":
+            sender.send(chat, text)
+        parley = self.connect(Parley, token, store=WORK / "joe.store")
+        messages = parley.messages()
+        parley.send_async(next(messages).c, "too long" * 5000)
+        self.assertRaises(Refused, next, messages)
+        self.assertEqual(next(self.connect(Parley, token, store=WORK / "joe.store").messages()).text, "one")
 
     def test_flush_names_the_stream_of_the_first_failure(self):
         for _ in range(2):
