@@ -10,7 +10,7 @@
  * a lost push does no harm. */
 
 import { handleClick } from './actions.js';
-import { randomId } from './base/ids.js';
+import { isDirect, randomId } from './base/ids.js';
 import { Epochs, isRestore } from './connection/epochs.js';
 import { checkSize, Link, PAUSE_LAST_MS } from './connection/link.js';
 import { Window } from './connection/window.js';
@@ -191,6 +191,8 @@ export class Parley extends Link {
         this.behind = new Set();
         /** The unfinished sends to each chat. @type {Map<string, {jobs: Job[], window: Window}>} */
         this.sending = new Map();
+        /** Resolves when all sends to users and direct chats so far know their chats. @private */
+        this.addressed = Promise.resolve();
         this.waiting = 0;
         this.sent = 0;
         this.restores = 0;
@@ -605,6 +607,21 @@ export class Parley extends Link {
     }
 
     /**
+     * Like chatOf(), but direct chats are returned in the order of the calls. An id, a username and
+     * an address can all name the same chat, and only the lookup shows that.
+     * @private
+     * @param {string} to
+     * @param {AbortSignal} [signal]
+     */
+    async chatInTurn(to, signal) {
+        const known = this.knownChat(to);
+        if (known && !isDirect(known)) return known;
+        const chat = known ?? this.chatOf(to, signal);
+        await (this.addressed = Promise.allSettled([this.addressed, chat]).then(() => {}));
+        return await chat; // Without `await`, a promise would take longer than a string.
+    }
+
+    /**
      * Send what is kept as unsent, after what is before it in its chat.
      * @param {string} kept
      * @param {boolean} resumed - it is from an earlier run, so no caller would hear of an error
@@ -613,24 +630,27 @@ export class Parley extends Link {
     async say(kept, resumed, signal) {
         const { to, ...entry } = { id: randomId(32), epoch: this.epoch, ...this.unsent.get(kept) };
         this.waiting++;
-        /** @param {Call} call @param {AbortSignal} [ended] */
-        const persist = async (call, ended) => {
+        /** @param {string} c @param {Call} call @param {AbortSignal} [ended] */
+        const persist = async (c, call, ended) => {
             for (; ; await this.pause(PAUSE_LAST_MS)) {
                 try {
-                    return await this.deliver(await this.chatOf(to, ended), entry, call, ended);
+                    await this.connected(ended);
+                    return await this.deliver(c, entry, call, ended);
                 } catch (/** @type {any} */ error) {
                     if (!resumed || error.t !== 'COLD') throw error;
                 }
             }
         };
-        const send = (/** @type {AbortSignal | undefined} */ ended) =>
-            new Promise((resolve, reject) => {
-                this.sendInOrder(to, {
+        const send = async (/** @type {AbortSignal | undefined} */ ended) => {
+            const c = await this.chatInTurn(to, ended); // Meanwhile, the caller may still cancel.
+            return new Promise((resolve, reject) => {
+                this.sendInOrder(c, {
                     isChained: true,
-                    start: (call) => (ended?.aborted ? undefined : this.sendEarly(to, entry, call)),
-                    finish: (call) => persist(call, ended).then(resolve, reject),
+                    start: (call) => (ended?.aborted ? undefined : this.sendEarly(c, entry, call)),
+                    finish: (call) => persist(c, call, ended).then(resolve, reject),
                 });
             });
+        };
         const sent = resumed ? send(undefined) : this.limit(signal, send);
         let keep = false;
         try {
@@ -645,33 +665,31 @@ export class Parley extends Link {
         }
     }
 
-    /** @private @param {string} to @param {Job} job */
-    async sendInOrder(to, job) {
-        await null; // The caller may still cancel it in this turn.
-        let chat = this.sending.get(to);
+    /** @private @param {string} c @param {Job} job */
+    sendInOrder(c, job) {
+        let chat = this.sending.get(c);
         if (!chat) {
             /** @type {Job[]} */
             const jobs = [];
             const window = new Window(this.session, WINDOW, (inFlight) => {
-                if (inFlight + jobs.length === 0) this.sending.delete(to);
+                if (inFlight + jobs.length === 0) this.sending.delete(c);
                 return jobs.shift();
             });
-            this.sending.set(to, (chat = { jobs, window }));
+            this.sending.set(c, (chat = { jobs, window }));
         }
         chat.jobs.push(job);
         chat.window.run();
     }
 
     /**
-     * Sends a message's first attempt, unless it needs a lookup, encryption or a check of its epoch.
+     * Sends a message's first attempt, unless it needs encryption or a check of its epoch.
      * @private
-     * @param {string} to
+     * @param {string} c
      * @param {any} entry - of `unsent`
      * @param {Call} call
      */
-    sendEarly(to, { send, epoch }, call) {
-        const c = this.knownChat(to);
-        if (!c || !this.encryption.isKnownPlain(c) || (epoch ?? this.epoch) !== this.epoch)
+    sendEarly(c, { send, epoch }, call) {
+        if (!this.encryption.isKnownPlain(c) || (epoch ?? this.epoch) !== this.epoch)
             return undefined;
         return this.session.request(
             'send',

@@ -115,6 +115,26 @@ test('a message whose outcome is unknown is asked again under its key, and what 
     assert.equal(new Set(sends.map(({ key }) => key)).size, 2);
 });
 
+test('messages to one direct chat keep their order, however they name it', async () => {
+    const failures = { lookup: [UNKNOWN], send: [UNKNOWN] };
+    const stored = [];
+    answers['chat.direct'] = ({ to }) => {
+        if (to === 'nobody') throw { code: 404, t: 'NOUSER', retry: false };
+        if (failures.lookup.length > 0) throw failures.lookup.pop();
+        return { c: C, user: 'alice' };
+    };
+    answers.send = ({ c, b }) => {
+        if (c === C && failures.send.length > 0) throw failures.send.pop();
+        return { s: stored.push(b.text) };
+    };
+    const parley = new Parley('http://own', 't');
+    const recipients = ['alice@example.org', C, 'nobody', 'alice', C, 'c/room'];
+    const sent = Promise.allSettled(recipients.map((to, n) => parley.send(to, `${n}`)));
+    await pass(2000);
+    assert.equal((await sent)[2].reason.t, 'NOUSER');
+    assert.deepEqual(stored, ['5', '0', '1', '3', '4']); // A channel waits for no lookup.
+});
+
 test('a recipient that is not a string rejects the call, and blocks nothing', async () => {
     const parley = new Parley('http://own', 't');
     await pass(100);
