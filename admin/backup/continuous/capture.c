@@ -78,6 +78,19 @@ static int spill(struct draft *draft)
     return err == 0 ? 0 : folder_fail(temporary, temporary->path, err);
 }
 
+/* These two can also return an ERR_* of the file. */
+static int put_pieces(struct capture *capture, struct sealed_writer *file, struct slice bytes)
+{
+    int rv = 0;
+    for (size_t at = 0; at < bytes.len && rv == 0; at += SEALED_PIECE_BYTES) {
+        struct slice piece = slice_from(bytes, at);
+        if (piece.len > SEALED_PIECE_BYTES) piece.len = SEALED_PIECE_BYTES;
+        rv = capture->on_progress(capture);
+        if (rv == 0) rv = sealed_put(file, piece);
+    }
+    return rv;
+}
+
 static int copy_spool(struct draft *draft, struct sealed_writer *file)
 {
     const struct backup_folder *folder = &draft->capture->folder;
@@ -88,17 +101,18 @@ static int copy_spool(struct draft *draft, struct sealed_writer *file)
     if (err == 0) err = sealed_open(folder->link->env, spool_path(draft), &folder->key, &reader);
     while (err == 0 && (err = sealed_next(reader, SEALED_PIECE_BYTES, &piece)) == 0 &&
            piece.len > 0) {
-        err = sealed_put(file, piece);
+        err = put_pieces(draft->capture, file, piece);
         cli_sleep(folder->link, 0); /* The other writers need this one's heartbeats. */
     }
     sealed_close(reader);
     return err;
 }
 
-static int check_space(void *arg, uint64_t bytes)
+static int admit(void *arg, uint64_t bytes)
 {
-    const struct capture *capture = arg;
-    return space_require(&capture->folder, capture->reserve_bytes, bytes);
+    struct capture *capture = arg;
+    int rv = space_require(&capture->folder, capture->reserve_bytes, bytes);
+    return rv != 0 ? rv : capture->on_progress(capture);
 }
 
 static int copy_objects(struct draft *draft)
@@ -106,10 +120,8 @@ static int copy_objects(struct draft *draft)
     char dir[BACKUP_PATH_BYTES], path[BACKUP_PATH_BYTES];
     struct capture *capture = draft->capture;
     if (!space_allows_objects(&capture->folder, capture->reserve_bytes)) return 0;
-    struct object_copy copy = {.folder = &capture->folder,
-                               .settings = capture->objects,
-                               .admit = check_space,
-                               .arg = capture};
+    struct object_copy copy = {
+        .folder = &capture->folder, .settings = capture->objects, .admit = admit, .arg = capture};
     return object_copy_changes(
         &copy, &draft->objects, segments_dir(&capture->folder, dir),
         segment_path(&capture->folder, &draft->name, SEGMENT_OBJECTS_SUFFIX, path));
@@ -121,7 +133,7 @@ static int commit(struct draft *draft)
     const struct backup_folder *folder = &draft->capture->folder;
     struct sealed_writer *file = NULL;
     int rv = copy_objects(draft);
-    if (rv == 0) rv = check_space(draft->capture, draft->bytes);
+    if (rv == 0) rv = admit(draft->capture, draft->bytes);
     if (rv != 0) return rv;
     segment_path(folder, &draft->name, SEGMENT_SUFFIX ".new", temp);
     segment_path(folder, &draft->name, SEGMENT_SUFFIX, path);
@@ -130,14 +142,14 @@ static int commit(struct draft *draft)
     int err = sealed_create(folder->env, temp, &folder->key, &file);
     if (err != 0) return folder_fail(folder, path, err);
     if (draft->spool != NULL) err = copy_spool(draft, file);
-    if (err == 0) err = sealed_put(file, buf_bytes(&draft->pending));
+    if (err == 0) err = put_pieces(draft->capture, file, buf_bytes(&draft->pending));
     if (err == 0)
         err = sealed_end(file, &(uint64_t){0});
     else
         sealed_drop(file);
     if (err == 0) err = env_replace(folder->env, segments_dir(folder, dir), temp, path);
     if (err == 0) return 0;
-    rv = folder_fail(folder, path, err);
+    rv = err > 0 ? err : folder_fail(folder, path, err);
     /* In a bucket that is down, this would only wait again. It goes with the backup's segments. */
     if (folder->remote == NULL) (void)!env_unlink(folder->env, temp);
     return rv;
@@ -158,6 +170,7 @@ static int parse_from(struct draft *draft, size_t start)
 {
     draft->bytes += draft->pending.len - start;
     int err = segment_parser_put(draft->parser, slice_from(buf_bytes(&draft->pending), start));
+    if (err == 0) err = draft->capture->on_progress(draft->capture);
     return err != 0 || draft->pending.len < BUFFER_BYTES_MAX ? err : spill(draft);
 }
 

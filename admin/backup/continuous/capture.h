@@ -25,6 +25,9 @@ struct capture {
     uint64_t next_number;
     bool is_forced;    /* Store the next segment even if idle, to overtake an abandoned one. */
     bool needs_backup; /* Set after a failure that only a new backup can end. */
+    /* Called after each piece of data, when a file in `folder` may be half written. An exit code
+     * other than 0 abandons the segment. */
+    int (*on_progress)(struct capture *capture);
     struct cut cut;
 };
 

@@ -28,9 +28,11 @@ enum {
     MOVED_RENEWAL_MS = 30 * 1000, /* Longer than the service's pause after a failure. */
 };
 
-static int check_repository(struct continuous_writer *writer)
+static int renew_during_segment(struct capture *capture);
+
+static int check_repository(struct continuous_writer *writer, const struct backup_folder *month)
 {
-    struct backup_folder root = writer->capture.folder, *folder = &root;
+    struct backup_folder root = *month, *folder = &root;
     struct repository repository;
     folder_enter(folder, NULL);
     int rv = scheduled_repository_open(folder, &repository);
@@ -65,19 +67,22 @@ int continuous_open(struct cli_link *link, const struct survey *survey, uint64_t
     out->survey = survey;
     out->every_ms = every_ms;
     capture->objects = scheduled_bucket_settings(link->task, survey->cli);
+    capture->on_progress = renew_during_segment;
     int rv = folder_find(&options, link, NULL, &capture->folder);
+    if (rv == 0) rv = folder_find(&options, link, NULL, &out->spare);
     if (rv == 0) rv = folder_locate(&options, link, folder_temporary(), &capture->temporary);
     if (rv == 0 && at_rest_is_on(survey)) rv = at_rest_require_key(&capture->folder);
     if (rv != 0) return rv;
     capture->reserve_bytes = space_reserve(&capture->folder, survey);
     capture->temporary_reserve_bytes = space_reserve(&capture->temporary, survey);
-    return check_repository(out);
+    return check_repository(out, &capture->folder);
 }
 
 void continuous_close(struct continuous_writer *writer)
 {
     folder_close(&writer->capture.folder);
     folder_close(&writer->capture.temporary);
+    folder_close(&writer->spare);
     free(writer->obsolete.files);
 }
 
@@ -183,7 +188,7 @@ static int take_over(struct continuous_writer *writer, bool is_routine)
     struct backup_folder *folder = &writer->capture.folder;
     struct segment_history history;
     remote_reuse_listing(folder->remote);
-    int rv = check_repository(writer);
+    int rv = check_repository(writer, folder);
     if (rv != 0) return rv;
     rv = history_load(folder, writer->repository, &history);
     if (rv == 0) rv = await_record(writer, &history);
@@ -235,18 +240,28 @@ static void postpone_renewal(struct continuous_writer *writer)
                          HEAD_ROUNDS * writer->every_ms - writer->every_ms / 2;
 }
 
-static int renew_head(struct continuous_writer *writer)
+static int renew_head(struct continuous_writer *writer, const struct backup_folder *folder)
 {
-    const struct backup_folder *folder = &writer->capture.folder;
     if (env_now_ms(folder->link->env) < writer->renewal_ms &&
         strcmp(writer->head.subfolder, folder->path + folder->root_len) == 0)
         return 0;
-    int rv = check_repository(writer);
+    int rv = check_repository(writer, folder);
     if (rv == 0)
         rv =
             head_store(folder, HEAD_ROUNDS * writer->every_ms, &writer->survey->map, &writer->head);
     if (rv == 0) postpone_renewal(writer);
     return rv;
+}
+
+/* A large segment can take longer than a restore waits for a sign of life. */
+static int renew_during_segment(struct capture *capture)
+{
+    struct continuous_writer *writer = CONTAINER_OF(capture, struct continuous_writer, capture);
+    if (env_now_ms(capture->folder.link->env) < writer->renewal_ms + writer->every_ms / 2) return 0;
+    struct backup_folder folder = capture->folder;
+    folder.env = writer->spare.env;
+    folder.remote = writer->spare.remote;
+    return renew_head(writer, &folder);
 }
 
 int continuous_write(struct continuous_writer *writer)
@@ -260,7 +275,7 @@ int continuous_write(struct continuous_writer *writer)
     writer->capture.needs_backup |= writer->backup_ms == 0;
     if (writer->backup_ms != 0) rv = follow_repository(writer, &recorded);
     /* The cluster is alive even if its changes cannot be stored. */
-    int head_rv = renew_head(writer);
+    int head_rv = renew_head(writer, &writer->capture.folder);
     if (rv != 0 || head_rv != 0 || writer->backup_ms == 0) return rv != 0 ? rv : head_rv;
     /* At most one segment may be unrecorded (history.h), so full disks pause the writer. */
     if ((progress->id != recorded.id || progress->backup_ms != recorded.backup_ms) &&

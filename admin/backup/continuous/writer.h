@@ -29,6 +29,8 @@ struct continuous_writer {
     struct capture capture;      /* The fields after this one are private. */
     int64_t written_ms;          /* The wall clock at the last continuous_write. */
     struct segment_list obsolete;
+    /* The repository again, because a connection to a bucket writes only one file at a time. */
+    struct backup_folder spare;
     /* The event loop's times at which to check the repository, read the head back, and renew it. */
     uint64_t check_ms, read_back_ms, renewal_ms;
 };

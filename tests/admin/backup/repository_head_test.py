@@ -258,6 +258,33 @@ class Bucket(InBucket):
         until(lambda: len(manifests) > 2, "the service makes a third backup")
         self.store("after")
 
+    def test_the_head_is_renewed_during_a_slow_segment(self):
+        slow, renewed = threading.Event(), threading.Event()
+
+        def download_slowly(request):
+            if request.method == "GET":
+                slow.set()
+                renewed.wait(1)
+
+        def note_head(request):
+            if slow.is_set() and request.method == "PUT" and not renewed.is_set():
+                self.requests.append(request)
+                if request.key.endswith(".head"):
+                    renewed.set()
+
+        writer = self.start_writer()
+        self.store("before")
+        files = [{"id": self.upload(f"file {number}".encode())} for number in range(10)]
+        wait_until_stored()
+        self.requests.clear()
+        self.files.intercept, self.safe.intercept = download_slowly, note_head
+        self.alice.send(CHAT, "ten files", media=files)
+        until(renewed.is_set)
+        self.assertEqual([one.key for one in self.requests if one.key.endswith(".segment")], [])
+        wait_until_stored()
+        writer.kill()
+        cli("backup", "verify").ok()
+
     def test_a_segment_takes_one_request_and_no_listing_covers_subfolders(self):
         self.start_writer()
         self.store("one", "two")
