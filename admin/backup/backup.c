@@ -362,6 +362,8 @@ static void backup_print(const struct job *job)
         backup->number, date_text(backup->time_ms, time), (double)job->rows.written_bytes / 1e6,
         job->rows.parts_count, PLURAL(backup->parts_count));
     if (job->repository.id != 0) output_text("it is in %s\n", job->folder.path);
+    if (!job->folder.key.given)
+        output_text("without --key, it is not encrypted, and leaves out the settings\n");
     const char *why = job->lacks_room ? "for lack of space on the node's disk"
                                       : "without the buckets' settings beside parley.ini";
     if (objects->omitted_count > 0)

@@ -30,7 +30,8 @@ class Backup(ClusterCase):
     def test_a_node_may_be_listed_under_another_address_than_in_the_map(self):
         self.cluster.start(1, 2, 3)
         self.cluster.init(at(1, 2, 3)).ok()
-        cli("backup", "aliased", "--nodes", at(1).replace("127.0.0.1", "localhost"), timeout=120).ok()
+        cli("backup", "aliased", "--nodes", at(1).replace("127.0.0.1", "localhost"), timeout=120).want(
+            "a copy without a key", 0, "not encrypted")
 
     def test_a_cluster_comes_back_on_other_machines(self):
         Path("key").write_text(secrets.token_hex(32) + "\n")
@@ -55,7 +56,8 @@ class Backup(ClusterCase):
     def back_up_under_load(self):
         load = self.cluster.spawn("load", BUILD / "parley", "bench", "append", OLD, "--inflight", 16, "--streams", 64,
                                   "--seconds", 2, "--keep")
-        cli("backup", "kept", OLD, KEY).want("a backup while others write", 0, "backup 1 ")
+        first = cli("backup", "kept", OLD, KEY).want("a backup while others write", 0, "backup 1 ")
+        self.assertNotIn("not encrypted", first.out)
         load.wait().want("appends went on", 0)
         cli("backup", "verify", "kept", KEY).want("it is whole", 0, "backup 1 ")
         cli("backup", "verify", "kept").want("nobody reads it without the key", 1, "--key")
