@@ -92,8 +92,8 @@ int restore_check_rollback(struct restore_job *job, const struct backup_folder *
         if (has_report(&job->nodes[i], folder->path, written_ms))
             return cli_fail(EXIT_FAILED,
                             "%s was rolled back to a snapshot, so the deletions in %s would hit "
-                            "other messages: leave out --backup and --revocations, or use `parley "
-                            "restore` instead",
+                            "other messages: pass --revocations none without --backup, or use "
+                            "`parley restore` instead",
                             job->nodes[i].dir, folder->path);
     return 0;
 }

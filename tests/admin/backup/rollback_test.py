@@ -58,7 +58,7 @@ class Rollback(MonthlyCase):
         recover = "cluster", "recover", "crashed", "--key", "etc/backup.key", "--nodes", at(1)
         shutil.copytree(first, "renamed")
         for option, folder in ("--backup", first), ("--revocations", first), ("--backup", "renamed"):
-            self.parley(*recover, option, folder).want("the other history", 1, "rolled back")
+            self.parley(*recover, option, folder).want("the other history", 1, "rolled back", "--revocations none")
         self.parley(*recover, "--backup", "backups").want("its own history", 0)
         self.init_repository()
         self.parley("backup", "revocations").want("where it left the backups' history is unknown", 0,
