@@ -221,12 +221,17 @@ class Bucket(InBucket):
                 connections.add(threading.current_thread())
             (own if threading.current_thread() in connections else self.requests).append(request)
 
+        def has_job():
+            return run("pgrep", "-P", writer.pid).code == 0
+
         def cost_of(action):
             def has_settled():
+                """The writer starts a job within two rounds, but the job's first request can come much later."""
                 count = len(self.requests)
+                had_job = has_job()
                 for _ in range(3):
                     wait_until_stored()
-                return len(self.requests) == count
+                return not had_job and not has_job() and len(self.requests) == count
 
             until(has_settled)
             self.requests.clear()
@@ -240,7 +245,7 @@ class Bucket(InBucket):
         connections, own = set(), []
         self.safe.intercept = record
         self.set_intervals(revocations=1)
-        self.start_writer()
+        writer = self.start_writer()
         doomed = self.alice.send(CHAT, "doomed")
         revocations = cost_of(lambda: self.alice.send(CHAT, k="del", re=doomed))
         hourly = cost_of(lambda: cli("backup").ok())
