@@ -309,7 +309,7 @@ def _report_loss(what: str) -> None:
         return
     print(f"parley: {what}", file=sys.stderr)
     if not isinstance(sys.stderr, _UnflushedStderr):
-        sys.stderr = _UnflushedStderr(sys.stderr)
+        sys.stderr = cast(Any, _UnflushedStderr(sys.stderr))
 
 
 class _Failures:
