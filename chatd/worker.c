@@ -259,7 +259,8 @@ static void stop_poll(struct env_timer *timer)
     worker->stop.late = late;
     bool handing_over = feeds_held(worker) > 0 && client_is_serving(worker->client) &&
                         env_now_ms(worker->env) < worker->stop.handover_ms;
-    if ((worker->sessions != NULL && !late) || busy || handing_over) {
+    bool connected = worker->sessions != NULL || transport_conns(worker->transport) > 0;
+    if ((connected && !late) || busy || handing_over) {
         env_timer_start(worker->env, timer, STOP_POLL_MS);
         return;
     }

@@ -123,6 +123,7 @@ static void drain_some(struct transport *t, unsigned tick_ms)
     for (struct conn *conn = t->conns.first; conn != NULL && t->drain.credit >= 1000;
          conn = conn->next) {
         if (conn->phase != CONN_OPEN) continue;
+        if (conn->framing.slack) t->socket_handlers->draining(conn->user);
         conn_close(conn, CLOSE_DRAIN, "the server is shutting down");
         t->drain.credit -= 1000;
     }

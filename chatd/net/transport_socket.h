@@ -18,6 +18,7 @@ struct socket_handlers {
     void (*frame)(void *user, struct slice text);
     void (*closed)(void *user);
     void (*pong)(void *user, struct slice payload);
+    void (*draining)(void *user); /* transport_drain closes the connection after this returns. */
 };
 /* Send a ping of at most 125 bytes. Its pong shows that the peer has read the earlier frames. */
 void conn_ping(struct conn *conn, struct slice payload);

@@ -243,6 +243,14 @@ static void *opened(void *worker, struct conn *conn, struct slice ticket)
     return socket;
 }
 
+/* After only a close frame, Bolt for Python would wait up to 10 s before it reconnects. */
+static void draining(void *socket)
+{
+    const struct slice text =
+        slice_str("{\"type\":\"disconnect\",\"reason\":\"refresh_requested\"}");
+    say(socket, &text, 1);
+}
+
 static void closed(void *user)
 {
     struct app_socket *socket = user;
@@ -256,4 +264,4 @@ static void closed(void *user)
     release(socket);
 }
 
-const struct socket_handlers SOCKET_MODE_HANDLERS = {opened, frame, closed, pong};
+const struct socket_handlers SOCKET_MODE_HANDLERS = {opened, frame, closed, pong, draining};
