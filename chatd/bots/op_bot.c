@@ -1,10 +1,11 @@
-/* chatd/bots/op_bot.c -- bot.add, bot.remove and bot.adopt: administrators manage bots.
+/* chatd/bots/op_bot.c -- bot.add, bot.bind, bot.remove and bot.adopt: administrators manage bots.
  *
  * Anyone who obtains a bot's token can read the bot's chats. For that reason only operators can
  * renew a token. ownership.h says who may adopt a bot.
  * Tests: hooks_test, web_permit_test. */
 #include "chatd/accounts/account.h"
 #include "chatd/accounts/text.h"
+#include "chatd/bots/apps/channel_names.h"
 #include "chatd/bots/bot.h"
 #include "chatd/bots/incoming.h"
 #include "chatd/bots/membership.h"
@@ -41,6 +42,22 @@ static int op_bot_add(struct rpc *rpc)
     out_key_string(rpc->reply, "token", bot.token);
     if (bot.until_ms != 0) out_key_uint(rpc->reply, "until", (uint64_t)bot.until_ms);
     return 0;
+}
+
+/* Another administrator could get the bot's messages by binding a name to their own channel. */
+static int op_bot_bind(struct rpc *rpc)
+{
+    struct slice id = arg_text(rpc->args, "user"), chat = arg_text(rpc->args, "c");
+    struct permit permit = {0};
+    if (chat_parse(chat, NULL, NULL) != CHAT_GROUP)
+        return rpc_bad_field(rpc, "c", "must be a group");
+    int err = permit_await(rpc->task, &permit, rpc->worker, id);
+    if (err != 0 && err != ERR_PERM) return err;
+    if (err != 0 || !slice_is(rpc->user, permit.owner.id))
+        return rpc_fail(rpc, FAULT_DENIED, "only the bot's owner or an operator can do this");
+    err = rpc_audit(rpc, id, chat);
+    return err != 0 ? err
+                    : db_commit(channel_name_txn(rpc->task, id, arg_text(rpc->args, "name"), chat));
 }
 
 static int op_bot_remove(struct rpc *rpc)
@@ -131,6 +148,21 @@ const struct op_row BOT_OPS[] = {
                        MAYBE("until", "time", "when the token expires")),
      .example = "{\"name\":\"Build bot\"}",
      .answer = "{\"u\":\"bot:abcdefghijklmno\",\"token\":\"bot:abcdefghijklmno.SECRET\"}"},
+
+    {.name = "bot.bind",
+     .run = op_bot_bind,
+     .precheck = check_bot_id,
+     .flags = OP_ORG_ADMIN,
+     .does =
+         "Sets the group that a channel name means when the bot uses [Slack's Web "
+         "API](PROTOCOL.md#slacks-web-api). Its calls with that name fail unless it is a member "
+         "of the group. For the administrator who owns the bot.",
+     .fields = FIELDS(REQUIRED("user", USER, "the bot"),
+                      REQUIRED("name", STRING, "the name, with or without `#`", .max = 256),
+                      REQUIRED("c", CHAT, "the group")),
+     .answers = NO_FIELDS,
+     .example = "{\"user\":\"<BOT>\",\"name\":\"ops\",\"c\":\"<GROUP>\"}",
+     .answer = "{}"},
 
     {.name = "bot.remove",
      .audit_when = "a change",

@@ -558,6 +558,13 @@ const ADMINISTRATION = {
     'user.reset': onAnotherAccount('user.reset'),
     'user.welcome': onAnotherAccount('user.welcome'),
     'bot.add': repeated('bot.add', () => ({ name: words(128) }), admin),
+    'bot.bind': {
+        ...admin,
+        async run(f) {
+            const { u } = await f.user.ask('bot.add', { name: 'Bot' });
+            await f.requests('bot.bind', { user: u, name: 'ops', c: await f.group() });
+        },
+    },
     'bot.remove': {
         ...admin,
         async run(f) {

@@ -80,7 +80,15 @@ test('fields at their limit and beyond', async (t) => {
     /* Resolves to the refusal, if there is one. */
     async function attempt({ op, example, field, type }, size) {
         const GROUP = example.includes('<GROUP>') && (await newGroup(alice, { users: ['bob'] }));
-        const names = { JWT: alice.token, CHAT: 'd/alice/bob', USER: 'bob', ACCOUNT: 'bob', GROUP };
+        const BOT = example.includes('<BOT>') && (await alice.ask('bot.add', { name: 'Bot' })).u;
+        const names = {
+            BOT,
+            JWT: alice.token,
+            CHAT: 'd/alice/bob',
+            USER: 'bob',
+            ACCOUNT: 'bob',
+            GROUP,
+        };
         const filled = example
             .replace(/<([A-Z]+)>/g, (all, name) => names[name] ?? all)
             .replace(/https:\/\/[^/"]+/g, cluster.origin());

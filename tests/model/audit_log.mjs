@@ -9,7 +9,7 @@ const STEPS_TO_FINISH = 50; // A result is written after the reply, so a later k
 /** @typedef {{what: string, on?: string, by?: string, min?: number, max?: number}} Expected */
 
 /* The actions whose target is compared. */
-const HAS_TARGET = /^(user\.(?!join)|chat\.|bot\.(remove|adopt)|message\.|keep$)/;
+const HAS_TARGET = /^(user\.(?!join)|chat\.|bot\.(remove|adopt|bind)|message\.|keep$)/;
 /* The model does not know which of its integrations are slash commands. */
 const keyOf = ({ by = 'an operator', what, on }) =>
     `${what.replace('command.remove', 'hook.remove')} by ${by} ${HAS_TARGET.test(what) && on ? `on ${on}` : ''}`;
@@ -20,7 +20,7 @@ const ALWAYS = {
     // Administrators' changes to users, invitations, bots, reports, settings and retention.
     ...sameNames('user.role', 'user.deactivate', 'user.activate', 'user.silence', 'user.reset'),
     ...sameNames('user.login', 'user.logout', 'invite.new', 'invite.end', 'org.set'),
-    ...sameNames('bot.add', 'bot.remove', 'bot.adopt', 'report.close', 'user.erase'),
+    ...sameNames('bot.add', 'bot.bind', 'bot.remove', 'bot.adopt', 'report.close', 'user.erase'),
     ...sameNames('usergroup.set', 'usergroup.delete', 'emoji.add', 'emoji.remove'),
     'admin.set': 'org.people',
     'retention.set': 'keep',

@@ -31,8 +31,9 @@ bool api_find_chat(struct api_call *call, struct slice name, struct slice *chat)
     if (err == ERR_PERM)
         return api_fail(
             call, "channel_not_found",
-            "the channel that the bot knows by this name is archived, or no longer has the bot; an "
-            "operator can run `parley bot bind`");
+            "the channel that the bot knows by this name is archived, or no longer has the bot; "
+            "the bot's owner can change that under Admin > Integrations, or an operator with "
+            "`parley bot bind`");
     if (err == ERR_EXISTS) return api_fail(call, "ambiguous_channel", NULL);
     if (err == ERR_TOO_BIG) return api_fail(call, "too_many_channels", NULL);
     return err == 0 || api_unavailable(call);

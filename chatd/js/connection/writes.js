@@ -10,8 +10,8 @@ const REPEAT_MS = 60000; // Within this time, repeating an unanswered write coun
 
 /** The operations whose outcome the server keeps by id. A test compares them with openapi.json. */
 export const IDENTIFIED = new Set(
-    `action admin.set bot.add bot.adopt bot.remove chat.add chat.archive chat.ban chat.delete
-    chat.encrypt chat.join chat.kick chat.leave chat.mine chat.new chat.owner chat.role chat.set
+    `action admin.set bot.add bot.adopt bot.bind bot.remove chat.add chat.archive chat.ban
+    chat.delete chat.encrypt chat.join chat.kick chat.leave chat.mine chat.new chat.owner chat.role chat.set
     chat.thread chat.unarchive chat.unban chat.undelete command command.add emoji.add emoji.remove
     file.new hook.new invite.end invite.new keys.backup keys.claim keys.identity keys.remove keys.secret
     keys.send keys.sign keys.upload me.block me.device.drop me.passkey.drop me.passkey.new

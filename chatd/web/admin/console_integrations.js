@@ -166,6 +166,25 @@ async function createDialog(client, kind, created) {
     });
 }
 
+/** Points a name by which a bot posts at another channel. @param {Client} client @param {string} user */
+function bindDialog(client, user) {
+    const channels = ownChannels(client);
+    let channel = channels[0]?.[0] ?? '';
+    const fields = () => [
+        labeled(
+            t('Channel name that the bot uses'),
+            html`<input type="text" name="name" required autofocus maxlength="64" />`,
+        ),
+        labeled(
+            t('Channel'),
+            select(t('Channel'), channels, channel, (c) => (channel = c), 'c'),
+        ),
+    ];
+    formDialog(t('Reassign a channel name'), fields, t('Save'), async (values) => {
+        await client.session.request('bot.bind', { user, ...values });
+    });
+}
+
 /** @param {App} app @returns {import('./console_parts.js').Screen} */
 export function integrationsScreen(app) {
     const { client } = app;
@@ -178,7 +197,7 @@ export function integrationsScreen(app) {
     const reload = () => list.pager.reload();
     /** @param {Integration} integration */
     const actions = (integration) => {
-        const { u, name, suspended, adoptable } = integration;
+        const { u, name, owner, suspended, adoptable } = integration;
         const remove = async () => {
             const question = t('Remove {name}? It will stop working in all channels.', { name });
             if (!(await confirmDialog(question, t('Remove')))) return;
@@ -192,6 +211,11 @@ export function integrationsScreen(app) {
                     adoptIntegration(client, { ...integration, kind }).then(reload),
                 ),
             },
+            kind === 'bot' &&
+                owner === client.me && {
+                    label: t('Reassign a channel name'),
+                    act: () => bindDialog(client, u),
+                },
             { label: t('Remove'), act: attempt(app, remove), danger: true },
         ];
     };

@@ -147,6 +147,7 @@ export default {
     'Canceled the rebuild of the search index': 'ألغى إعادة بناء فهرس البحث',
     'Changed a consumer of {on}': 'غيّر مستهلكًا في {on}',
     'Changed the limits of the namespace {on}': 'غيّر حدود مساحة الأسماء {on}',
+    'Channel name that the bot uses': 'اسم القناة الذي يستخدمه البوت',
     'Choose at least one channel for guests.': 'اختر قناة واحدة على الأقل للضيوف.',
     'Clear after': 'المسح تلقائيًا',
     'Confirmed that {on} was reset after a restore': 'أكّد إعادة ضبط {on} بعد الاستعادة',
@@ -233,6 +234,7 @@ export default {
     'Preview': 'معاينة',
     'Quiet hours cannot start and end at the same time.':
         'لا يمكن أن تبدأ ساعات الهدوء وتنتهي في الوقت نفسه.',
+    'Reassign a channel name': 'إعادة تعيين اسم قناة',
     'Recorded which clusters this one replaces': 'سجّل العناقيد التي يحل هذا العنقود محلها',
     'Remind me instead': 'تذكيري بدلًا من ذلك',
     'Remind me…': 'تذكيري…',

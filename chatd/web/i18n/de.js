@@ -152,6 +152,7 @@ export default {
     'Canceled the rebuild of the search index': 'Hat den Neuaufbau des Suchindex abgebrochen',
     'Changed a consumer of {on}': 'Hat einen Consumer von {on} geändert',
     'Changed the limits of the namespace {on}': 'Hat die Limits des Namespace {on} geändert',
+    'Channel name that the bot uses': 'Channel-Name, den der Bot verwendet',
     'Choose at least one channel for guests.': 'Wähle für Gäste mindestens einen Channel aus.',
     'Clear after': 'Automatisch löschen',
     'Confirmed that {on} was reset after a restore':
@@ -240,6 +241,7 @@ export default {
     'Preview': 'Vorschau',
     'Quiet hours cannot start and end at the same time.':
         'Ruhezeiten können nicht zur selben Uhrzeit beginnen und enden.',
+    'Reassign a channel name': 'Channel-Namen neu zuordnen',
     'Recorded which clusters this one replaces': 'Hat festgehalten, welche Cluster dieser ersetzt',
     'Remind me instead': 'Stattdessen erinnern',
     'Remind me…': 'Erinnern…',

@@ -150,6 +150,7 @@ export default {
     'Canceled the rebuild of the search index': 'Canceló la reconstrucción del índice de búsqueda',
     'Changed a consumer of {on}': 'Cambió un consumidor de {on}',
     'Changed the limits of the namespace {on}': 'Cambió los límites del espacio de nombres {on}',
+    'Channel name that the bot uses': 'Nombre de canal que usa el bot',
     'Choose at least one channel for guests.': 'Elige al menos un canal para los invitados.',
     'Clear after': 'Borrar automáticamente',
     'Confirmed that {on} was reset after a restore':
@@ -237,6 +238,7 @@ export default {
     'Preview': 'Vista previa',
     'Quiet hours cannot start and end at the same time.':
         'Las horas de silencio no pueden empezar y terminar a la misma hora.',
+    'Reassign a channel name': 'Reasignar un nombre de canal',
     'Recorded which clusters this one replaces': 'Registró a qué clústeres reemplaza este',
     'Remind me instead': 'Crear un recordatorio',
     'Remind me…': 'Recordármelo…',

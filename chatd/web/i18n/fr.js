@@ -153,6 +153,7 @@ export default {
         'A annulé la reconstruction de l’index de recherche',
     'Changed a consumer of {on}': 'A modifié un consommateur de {on}',
     'Changed the limits of the namespace {on}': 'A modifié les limites de l’espace de noms {on}',
+    'Channel name that the bot uses': 'Nom de canal utilisé par le bot',
     'Choose at least one channel for guests.': 'Choisissez au moins un canal pour les invités.',
     'Clear after': 'Effacer automatiquement',
     'Confirmed that {on} was reset after a restore':
@@ -241,6 +242,7 @@ export default {
     'Preview': 'Aperçu',
     'Quiet hours cannot start and end at the same time.':
         'Les heures de silence ne peuvent pas commencer et finir à la même heure.',
+    'Reassign a channel name': 'Réattribuer un nom de canal',
     'Recorded which clusters this one replaces': 'A enregistré les clusters que celui-ci remplace',
     'Remind me instead': 'Créer plutôt un rappel',
     'Remind me…': 'Me le rappeler…',

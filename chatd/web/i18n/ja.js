@@ -149,6 +149,7 @@ export default {
     'Canceled the rebuild of the search index': '検索インデックスの再構築をキャンセルしました',
     'Changed a consumer of {on}': '{on}のコンシューマーを変更しました',
     'Changed the limits of the namespace {on}': '名前空間{on}の制限を変更しました',
+    'Channel name that the bot uses': 'ボットが使うチャンネル名',
     'Choose at least one channel for guests.': 'ゲスト用のチャンネルを1つ以上選択してください。',
     'Clear after': '削除するタイミング',
     'Confirmed that {on} was reset after a restore':
@@ -236,6 +237,7 @@ export default {
     'Preview': 'プレビュー',
     'Quiet hours cannot start and end at the same time.':
         '開始時刻と終了時刻を同じにはできません。',
+    'Reassign a channel name': 'チャンネル名の対応先を変更',
     'Recorded which clusters this one replaces':
         'このクラスターが置き換えるクラスターを記録しました',
     'Remind me instead': '代わりにリマインド',

@@ -33,7 +33,7 @@ UNMARKED = {
     "needs a bot that takes clicks": r"action(.take)?:key",
     "must be a valid signature": r".*:tok|action:ticket|keys.sign:signed|keys.(secret|identity):proof",
 }
-NEVER_STORED = r".*:(key|q)|note:b|audit:action|link.get:url|(command|push.test):text"
+NEVER_STORED = r".*:(key|q)|note:b|audit:action|bot.bind:name|link.get:url|(command|push.test):text"
 UNTIL_ERASURE = r"push.add:.*|keys\..*|hello:ua"  # The test does not remove these.
 UNTIL_SWEEP = r"me.set:.*|me.prefs:.*"
 NOT_ERASED = {
@@ -145,7 +145,9 @@ class Markers(unittest.TestCase):
 
     def write_organization(self) -> None:
         ask, chat = self.ask, self.ask("chat.new", key="bots")["c"]
-        for bot in (ask("bot.add", name="*"), ask("hook.new", c=chat, name="*"),
+        owned = ask("bot.add", name="*")
+        ask("bot.bind", user=owned["u"], name="*", c=chat)
+        for bot in (owned, ask("hook.new", c=chat, name="*"),
                     ask("command.add", c=chat, name="*", url=f"{FRONT}/*", help="*"),
                     ask("webhook.add", c=chat, name="*", url=f"{FRONT}/*")):
             self.later("bot.remove", user=bot["u"])

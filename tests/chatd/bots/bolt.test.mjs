@@ -280,6 +280,25 @@ test('chat.postMessage takes the name of a channel or the id of a user', async (
     assert.equal(await post('#twin'), late);
 });
 
+test("of all administrators, only a bot's owner can give a name to another channel", async () => {
+    for (const user of ['u/alice', 'u/bob']) await cluster.parley('user', 'role', user, 'admin');
+    const { u: user, token } = await alice.ask('bot.add', { name: 'Pager', scope: 'post' });
+    const web = new bolt.webApi.WebClient(token, {
+        slackApiUrl: `${cluster.origin(1)}/hooks/api/`,
+    });
+    const post = async () => (await web.chat.postMessage({ channel: '#pager', text: 'x' })).channel;
+    const create = async (key) => (await alice.ask('chat.new', { key, users: [user] })).c;
+    const [old, c] = [await create('old'), await create('new')];
+    await alice.ask('bot.bind', { user, name: 'Pager', c: old });
+    assert.equal(await bob.status('bot.bind', { user, name: 'pager', c }), 403);
+    assert.equal(await alice.status('bot.bind', { user, name: 'pager', c: 'd/alice/bob' }), 422);
+    assert.equal(await post(), old);
+    await alice.ask('bot.bind', { user, name: '#pager', c });
+    assert.equal(await post(), c);
+    assert.equal((await alice.ask('audit', { action: 'bot.bind', user })).acts[0].by, 'alice');
+    for (const id of ['u/alice', 'u/bob']) await cluster.parley('user', 'role', id, 'member');
+});
+
 test("chat.postMessage takes Slack's other ways to give a text and a thread", async () => {
     const post = (fields) => app.client.chat.postMessage({ channel: ops, ...fields });
     const { ts } = await post({ markdown_text: '**bold** and *slanted*' });

@@ -28,6 +28,7 @@ static const char *const OWN_RULES[][2] = {
     {"file.put", "chat member who may write"},
     {"chat.join", "any user"},
     {"bot.adopt", "channel admin or administrator"},
+    {"bot.bind", "the bot's owner"},
     {"chat.archive", "channel admin or administrator"},
     {"chat.unarchive", "channel admin or administrator"},
     {"chat.delete", "channel owner or administrator"},

@@ -171,7 +171,8 @@ static bool works_once(const char *op)
     char name[64];
     snprintf(name, sizeof(name), " %s ", op);
     return strstr(
-               " keys.upload chat.encrypt command action bot.adopt report.delete me.password "
+               " keys.upload chat.encrypt command action bot.adopt bot.bind report.delete "
+               "me.password "
                "me.passkey.new stream.renew chat.undelete ",
                name) != NULL;
 }

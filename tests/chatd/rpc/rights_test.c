@@ -52,6 +52,8 @@ static const struct line LINES[] = {
     {"link.get", "{\"url\":\"none\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"bot.add", "{\"name\":\"x\"}", "33333333", "33333333", "33333333", "33"},
     {"bot.adopt", "{\"user\":\"bot:abcdefghijklmno\"}", "33333333", "33333333", "33333333", "33"},
+    {"bot.bind", "{\"user\":\"bot:abcdefghijklmno\",\"name\":\"x\",\"c\":\"<C>\"}", "33333333",
+     "33333333", "33333333", "33"},
     {"bot.remove", "{\"user\":\"bot:abcdefghijklmno\"}", "33333333", "33333333", "33333333", "33"},
     {"user.get", "{\"user\":\"victim\"}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},
     {"user.batch", "{\"users\":[\"victim\"]}", "yyyyyyyy", "yyyyyyyy", "yyyyyyyy", "yy"},

@@ -110,8 +110,8 @@ async function addAsAdministrator(t, op) {
 export default {
     'bot.add': {
         weight: 0.5,
-        async run(t, { user = t.choose.orgAdmin() }) {
-            if (user.isAdmin && bots(t).length >= MAX_BOTS) return null;
+        async run(t, { user = t.choose.orgAdmin(), most = MAX_BOTS }) {
+            if (user.isAdmin && bots(t).length >= most) return null;
             const name = t.name('bot');
             const ok = await t.request(user, 'bot.add', { name }, needsOrgAdmin(user), {
                 once: true,
@@ -120,6 +120,18 @@ export default {
             const bot = Object.assign(t.world.addUser('bot', ok.u, name), { maker: user });
             await addClient(t, bot, { token: ok.token });
             return bot;
+        },
+    },
+
+    'bot.bind': {
+        weight: 0.2,
+        async run(t, { user = t.choose.orgAdmin(), chat = t.choose.group() }) {
+            const bot =
+                bots(t).find(({ maker, active }) => maker === user && active) ??
+                (await t.do('bot.add', { user, most: Infinity }));
+            if (!bot) return;
+            const fields = { user: bot.id, name: 'ops', c: chat.id };
+            await t.request(user, 'bot.bind', fields, needsOrgAdmin(user));
         },
     },
 

@@ -311,6 +311,18 @@ test('deactivating a user lists their integrations, and offers to take them over
     }
 });
 
+test("a bot's owner reassigns a channel name", async () => {
+    await boss.ask('bot.add', { name: 'Pager' });
+    await openTab('Integrations');
+    await openTab('Bots');
+    await act('Pager', 'Reassign a channel name');
+    await dialog().getByLabel('Channel name that the bot uses').fill('ops');
+    await dialog().getByRole('combobox', { name: 'Channel' }).selectOption(general);
+    await press('Save');
+    await dialog().waitFor({ state: 'detached' });
+    assert.equal((await boss.ask('audit', { action: 'bot.bind' })).acts[0].how, general);
+});
+
 test('a reported message is deleted', async () => {
     const message = { c: general, key: '1', k: 'msg', b: { text: 'Buy my coins!' } };
     const { s } = await cluster.user('user1').ask('send', message);
