@@ -193,3 +193,60 @@ Test(upgrade, a_clock_that_jumps_does_not_end_the_week_but_the_command_does)
     cr_expect_eq(PARLEY("cluster upgrade"), 0, "%s", output);
     cr_expect_eq(status_number("level"), LEVEL_MAX);
 }
+
+/* A front-end of version 0.5 would read these webhooks as Slack's, and check no signature. */
+Test(upgrade, webhook_formats_are_refused_until_the_level_rises)
+{
+    static const char HOOK[] = "'c':'$C','name':'CI','format':'github'";
+    set_up(1, 1, "on");
+    must("ann#", "chat.get", "'c':'$C'");
+    cr_expect_neq(PARLEY("webhook add CI --format markdown --chat %s --url http://127.0.0.1:1",
+                         said(&response, "c")),
+                  0);
+    cr_expect_not_null(strstr(output, "see `parley cluster upgrade`"), "%s", output);
+    cr_expect_eq(attempt("ann#", "hook.new", HOOK), 403);
+    must("ann#", "hook.new", "'c':'$C','name':'CI','format':'slack'");
+    cr_assert_eq(PARLEY("cluster upgrade"), 0, "%s", output);
+    cluster_advance(5000);
+    must("ann#", "hook.new", HOOK);
+}
+
+/* A front-end of version 0.5 builds a click's payload from these fields. */
+Test(upgrade, a_slack_button_has_its_own_ids_until_the_level_rises)
+{
+    static const char IDS[] = "'slack':{'type':'button','block_id':'b','action_id':'go'}";
+    char token[256], body[512], chat[128];
+    set_up(1, 1, "on");
+    must("ann#", "chat.get", "'c':'$C'");
+    snprintf(chat, sizeof(chat), "%s", said(&response, "c"));
+    cr_assert_eq(PARLEY("command add go Go --format slack --chat %s --to http://127.0.0.1:1/ "
+                        "--url http://127.0.0.1:1 --json",
+                        chat),
+                 0, "%s", output);
+    json_t *app = json_loads(output, 0, NULL);
+    snprintf(token, sizeof(token), "%s", json_string_value(json_object_get(app, "token")));
+    json_decref(app);
+    cr_assert_eq(PARLEY("bot actions go --to http://127.0.0.1:1/ --url http://127.0.0.1:1"), 0,
+                 "%s", output);
+    snprintf(
+        body, sizeof(body),
+        "{\"channel\":\"%s\",\"blocks\":[{\"type\":\"actions\",\"block_id\":\"b\",\"elements\":"
+        "[{\"type\":\"button\",\"action_id\":\"go\",\"text\":{\"text\":\"Go\"}}]}]}",
+        chat);
+    for (int is_raised = 0; is_raised < 2; is_raised++) {
+        struct buf request = {0}, answer = {0};
+        buf_printf(&request,
+                   "POST /hooks/api/chat.postMessage HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
+                   "Authorization: Bearer %s\r\nContent-Type: application/json\r\n"
+                   "Content-Length: %zu\r\n\r\n%s",
+                   token, strlen(body), body);
+        cr_assert_eq(http_exchange(cluster_front(&cluster, 1), buf_bytes(&request), &answer), 200);
+        buf_free(&request);
+        browser_read(&response, &answer);
+        must("ann#", "hist", "'c':'$C','back':true,'limit':1");
+        cr_expect_eq(occurrences("'id':'b/go'"), 1);
+        cr_expect_eq(occurrences(IDS), !is_raised);
+        if (!is_raised) cr_assert_eq(PARLEY("cluster upgrade"), 0, "%s", output);
+        cluster_advance(5000);
+    }
+}
