@@ -9,7 +9,8 @@ static int events_set(void *field, const char *value, const char **why)
 {
     *why =
         "the events must be among message.channels, message.groups, message.im, message.mpim, "
-        "app_mention, reaction_added and reaction_removed, separated by commas";
+        "app_mention, reaction_added, reaction_removed and member_joined_channel, separated by "
+        "commas";
     for (struct slice rest = slice_str(value); rest.len > 0;) {
         struct slice name = slice_split(&rest, ',');
         unsigned kind = 0;
@@ -29,7 +30,7 @@ static const struct command_option OPTIONS[] = {
      OPTION_TEXT(bot_options, to)},
     {"events", "LIST",
      "Send only these events, separated by commas: message.channels, message.groups, message.im, "
-     "message.mpim, app_mention, reaction_added or reaction_removed "
+     "message.mpim, app_mention, reaction_added, reaction_removed or member_joined_channel "
      "(default: all)",
      OPTION_CUSTOM(bot_options, events, events_set)},
     {"app", "BOT",

@@ -2,13 +2,15 @@
 #include "admin/cli/dates.h"
 #include "admin/users/bot_setup.h"
 #include "admin/users/user_format.h"
+#include "chatd/bots/action_server.h"
 #include "chatd/bots/relay.h"
 #include "chatd/health/facts.h"
 #include "chatd/proto/json.h"
 
 enum { PAGE_BOTS = 100 };
 
-/* If an outgoing webhook of the bot is failing, add that to `json`, and return a note. */
+/* If the bot's app or one of its outgoing webhooks is failing, add that to `json`, and return a
+ * note. */
 static const char *failure_note(struct task *task, json_t *failing, const char *bot, json_t *json)
 {
     char date[DATE_TEXT_BYTES];
@@ -19,9 +21,28 @@ static const char *failure_note(struct task *task, json_t *failing, const char *
         if (!json_is_text(json_object_get(webhook, "bot"), bot)) continue;
         int64_t since_ms = health_number(webhook, "since_ms");
         json_object_set_new(json, "failing", json_integer(since_ms));
-        return task_format(task, " (failing since %s)", date_text(since_ms, date)).data;
+        json_object_set(json, "waiting", json_object_get(webhook, "waiting"));
+        long long waiting = health_number(webhook, "waiting");
+        const char *backlog =
+            waiting > 0 ? task_format(task, "; waiting events: %lld", waiting).data : "";
+        return task_format(task, " (failing since %s%s)", date_text(since_ms, date), backlog).data;
     }
     return "";
+}
+
+/* Add the settings of `parley app add` to `json`, and return them as text. */
+static const char *app_note(struct task *task, const struct action_server *server, json_t *json)
+{
+    struct buf *events = task_buf(task);
+    for (unsigned kind = 0; kind < APP_EVENTS; kind++)
+        if (server->events >> kind & 1) buf_printf(events, ",%s", APP_EVENT_NAMES[kind]);
+    const char *list = task_copy(task, slice_from(buf_bytes(events), 1)).data;
+    const char *to =
+        slice_starts(server->url, SOCKET_URL) ? "socket" : task_copy(task, server->url).data;
+    json_object_set_new(json, "to", json_string(to));
+    json_object_set_new(json, "events", json_string(list));
+    bool all = server->events == (1u << APP_EVENTS) - 1;
+    return task_format(task, "- (Slack app; to: %s; events: %s)", to, all ? "all" : list).data;
 }
 
 /* Add the next bots of the scan to the table. Returns how many were read, or an ERR_*. */
@@ -40,6 +61,8 @@ static int list_page(struct cli_link *link, struct db_scan *scan, const json_t *
         if (bot->off || bot->name == NULL) continue;
         struct bot limited = {.id = slice_str(bot->id)};
         err = bot_read_limits(link->task, &limited);
+        struct action_server app;
+        if (err == 0) err = action_server_read(link->task, limited.id, &app);
         if (err != 0) break;
         json_t *json = json_pack("{s:s, s:s, s:o*}", "user", bot->id, "name", bot->name, "seen",
                                  bot->seen_ms > 0 ? json_integer(bot->seen_ms) : NULL);
@@ -48,8 +71,9 @@ static int list_page(struct cli_link *link, struct db_scan *scan, const json_t *
         bool has_limits = bot_describe_limits(&limited, json, limits)[0] != '\0';
         const char *failure = failure_note(link->task, failing, bot->id, json);
         output_row(table, json, "%s\t%s\t%s%s%s%s%s%s", bot->name, bot->id,
-                   user_last_seen(bot, seen), stopped ? " (suspended)" : "", failure,
-                   has_limits ? " (token: " : "", limits, has_limits ? ")" : "");
+                   app.events != 0 ? app_note(link->task, &app, json) : user_last_seen(bot, seen),
+                   stopped ? " (suspended)" : "", failure, has_limits ? " (token: " : "", limits,
+                   has_limits ? ")" : "");
     }
     people_free(bots, count);
     return err != 0 ? err : (int)count;
@@ -79,7 +103,7 @@ static int run(struct cli *cli)
 
 const struct command COMMAND_BOT_LIST = {
     .name = "bot list",
-    .summary = "List the bots, including those of webhooks and slash commands",
+    .summary = "List the bots, including those of webhooks, slash commands and Slack apps",
     .example = "parley bot list",
     .shared = CLI_CLUSTER,
     .run = run,

@@ -4,6 +4,7 @@ target_sources(parley_chat PRIVATE
   app_call.c
   apps/app_events.c
   apps/app_page.c
+  apps/app_status.c
   app_reply.c
   bot.c
   apps/channel_names.c

@@ -2,8 +2,8 @@
 #include "chatd/bots/action_server.h"
 
 const char *const APP_EVENT_NAMES[APP_EVENTS] = {
-    "message.channels", "message.groups", "message.im",      "message.mpim",
-    "app_mention",      "reaction_added", "reaction_removed"};
+    "message.channels", "message.groups", "message.im",       "message.mpim",
+    "app_mention",      "reaction_added", "reaction_removed", "member_joined_channel"};
 
 int action_server_decode(struct slice value, struct action_server *out)
 {

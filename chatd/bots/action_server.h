@@ -20,6 +20,7 @@ enum app_event {
     APP_MENTION,
     APP_REACTION_ADDED,
     APP_REACTION_REMOVED,
+    APP_MEMBER_JOINED,
     APP_EVENTS,
 };
 extern const char *const APP_EVENT_NAMES[APP_EVENTS]; /* As in Slack's manifests. */

@@ -50,6 +50,8 @@ static int check_user(struct rpc *rpc)
                    permission_held(&rpc->op->allow, room, rpc->user, &fault);
     if (allowed && room->about.roster.since != 0)
         return rpc_fail(rpc, FAULT_ENCRYPTED, "slash commands do not work in an encrypted group");
+    if (fault.kind == FAULT_DENIED && chat_parse(room_chat(room), NULL, NULL) == CHAT_DIRECT)
+        return command_fail(rpc, FAULT_DENIED, "slash commands do not work in direct messages", "");
     return allowed ? 0 : rpc_refuse(rpc, fault);
 }
 
@@ -85,7 +87,6 @@ static struct slice request_body(struct rpc *rpc)
     return buf_bytes(out);
 }
 
-/* A command without a URL belongs to an app that has one server for everything. */
 /* An app that echoes the text must not notify everybody for a user who may not. */
 static struct slice without_broadcasts(struct task *task, struct slice text)
 {
@@ -98,6 +99,7 @@ static struct slice without_broadcasts(struct task *task, struct slice text)
     return buf_bytes(out);
 }
 
+/* A command without a URL belongs to an app that has one server for everything. */
 static int slack_request(struct rpc *rpc, const struct slash_command *command,
                          struct slice private_id, struct outgoing_request *out)
 {

@@ -60,7 +60,8 @@ void relay_progress_encode(const struct relay_progress *progress, struct buf *ou
 MUST_CHECK int relay_progress_decode(struct slice value, struct relay_progress *out);
 
 /* Find the webhooks whose deliveries have been failing for at least `for_ms`. *out is in the task's
- * memory, and maps each webhook's id to {bot, since_ms, status}. */
+ * memory, and maps each webhook's id to {bot, since_ms, status}. It also has the failing Slack apps
+ * (apps/app_status.h). */
 MUST_CHECK int relays_failing(struct task *task, int64_t for_ms, json_t **out);
 
 extern const struct job RELAY_JOB; /* The background job that delivers events (chatd/worker.h). */

@@ -1,6 +1,7 @@
 /* chatd/bots/relay_target.c -- what is stored about an outgoing webhook; see relay.h. */
 #include "chatd/bots/relay.h"
 
+#include "chatd/bots/apps/app_status.h"
 #include "chatd/bots/signature.h"
 #include "chatd/db/chat_codec.h"
 #include "chatd/db/cluster.h"
@@ -96,5 +97,5 @@ int relays_failing(struct task *task, int64_t for_ms, json_t **out)
             relay_progress_decode(item.value, &progress) == 0 && progress.failing_ms != 0 &&
             (for_ms == 0 || env_wall_ms(task->env) - progress.failing_ms >= for_ms))
             err = add_failing(task, id, &progress, *out);
-    return err;
+    return err != 0 ? err : apps_add_failing(task, for_ms, *out);
 }

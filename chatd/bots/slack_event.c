@@ -78,8 +78,23 @@ static int describe_change(const struct slack_view *view, const json_t *event, j
     return err;
 }
 
+static int describe_join(const struct slack_delivery *delivery, const json_t *event, json_t *inner)
+{
+    struct slice by = json_member_slice(event, "u");
+    bool is_public = strcmp(delivery->channel_type, "channel") == 0;
+    slack_set(inner, "type", slice_str("member_joined_channel"));
+    slack_set(inner, "user", delivery->joiner);
+    slack_set(inner, "team", slice_str(SLACK_TEAM));
+    slack_set(inner, "channel_type", slice_str(is_public ? "C" : "G"));
+    if (!slice_equal(by, delivery->joiner) && !slice_is(by, "operator"))
+        slack_set(inner, "inviter", by);
+    return 0;
+}
+
 static int describe(const struct slack_delivery *delivery, const json_t *event, json_t *inner)
 {
+    if (delivery->joiner.len > 0) return describe_join(delivery, event, inner);
+    slack_set(inner, "channel_type", slice_str(delivery->channel_type));
     bool is_erased = json_object_get(event, "b") == NULL && !is_kind(event, "del");
     if (is_erased || slack_flag(event, "encrypted") ||
         slice_equal(json_member_slice(event, "u"), delivery->view.bot))
@@ -98,7 +113,6 @@ int slack_payload(const struct slack_delivery *delivery, const json_t *event, js
     int err = describe(delivery, event, inner);
     if (err != 0) return err;
     slack_set(inner, "channel", view->chat);
-    slack_set(inner, "channel_type", slice_str(delivery->channel_type));
     slack_set(inner, "event_ts", slack_event_ts(view->task, event));
     json_t *authorization =
         json_pack("{s:s, s:o, s:b, s:b}", "team_id", SLACK_TEAM, "user_id", slack_string(view->bot),
@@ -125,7 +139,7 @@ static struct slack_view view_of(struct task *task, const struct slack_event *ev
 int slack_event_write(struct task *task, const struct slack_event *event, struct buf *out)
 {
     const struct slack_delivery delivery = {view_of(task, event), event->key, event->id, "channel",
-                                            event->mention};
+                                            .mention = event->mention};
     json_t *payload;
     if (event->record->kind == EVENT_REACT || (event->record->flags & RECORD_ERASED))
         return ERR_NOT_FOUND;

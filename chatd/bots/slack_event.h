@@ -14,9 +14,10 @@ struct slack_delivery {
     const char *id;           /* It stays the same across retries. */
     const char *channel_type; /* channel, group, im or mpim. */
     bool mention;             /* Make an `app_mention` event instead of a `message` event. */
+    struct slice joiner;      /* For a `join`: the user whose `member_joined_channel` to make. */
 };
 /* Set *out to the payload for an `event` of the API reference, in the task's memory. Returns
- * ERR_NOT_FOUND if Slack has no such event, or the bot itself has caused it. */
+ * ERR_NOT_FOUND if Slack has no such event, or it is the bot's own message or change. */
 MUST_CHECK int slack_payload(const struct slack_delivery *delivery, const json_t *event,
                              json_t **out);
 /* Whether the event is a message that mentions the bot by name or in a user group. */

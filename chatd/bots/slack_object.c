@@ -116,7 +116,10 @@ static void write_text(struct slice text, const struct aliases *aliases, struct 
         const struct alias *alias = c == '@' && mentions_count < MENTIONS_MAX
                                         ? find_alias(aliases, slice_from(text, at + 1))
                                         : NULL;
-        if (alias != NULL) {
+        size_t emoji_bytes = emoji_to_name(slice_from(text, at), out);
+        if (emoji_bytes > 0) {
+            at += emoji_bytes - 1;
+        } else if (alias != NULL) {
             buf_printf(out, "<@%.*s>", (int)alias->user.len, (const char *)alias->user.data);
             at += alias->text.len;
             mentions_count++;

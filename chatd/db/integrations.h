@@ -12,6 +12,9 @@
 /* taken/<chat> holds the varint seq up to which the app has its events
  * (chatd/bots/apps/app_page.h). */
 #define USER_APP_POSITION "taken/"
+/* failing/<chat> exists while the app does not take the chat's next event. It holds the u64 time of
+ * the first failure, and the varint HTTP status of the last one, or 0. */
+#define USER_APP_FAILURE "failing/"
 /* The id of a stored click starts with this if it is a ticket for Socket Mode. */
 #define SOCKET_TICKET "s"
 

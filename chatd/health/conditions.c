@@ -466,8 +466,8 @@ const struct condition CONDITIONS[CONDITIONS_COUNT] = {
                                  "A bot or webhook is suspended", CONDITION_PROMPT,
                                  .of_cluster = check_bot_suspended},
     [CONDITION_WEBHOOK_FAILING] = {"webhook_failing", "ParleyNeedsAttention",
-                                   "An outgoing webhook is failing", CONDITION_PROMPT,
-                                   .of_cluster = check_webhook_failing},
+                                   "An outgoing webhook or a Slack app is failing",
+                                   CONDITION_PROMPT, .of_cluster = check_webhook_failing},
     [CONDITION_OUTBOX_STUCK] = {"outbox_stuck", "ParleyNeedsAttention",
                                 "A change cannot be finished", .of_cluster = check_outbox,
                                 .advice = "Front-ends keep trying, and log the reason under "

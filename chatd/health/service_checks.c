@@ -199,16 +199,20 @@ void check_webhook_failing(const struct health_facts *facts, struct buf *lines)
     {
         int64_t for_ms = facts->now_ms - health_number(webhook, "since_ms");
         int64_t status = health_number(webhook, "status");
-        buf_printf(lines, "%s" END_OF_SUBJECT "the outgoing webhook `%s` has been failing for %s, ",
-                   id, json_member_text(webhook, "name"), DURATION_TEXT(for_ms > 0 ? for_ms : 0));
-        if (status != 0)
+        const json_t *socket = json_object_get(webhook, "socket"); /* Only an app has it. */
+        buf_printf(lines, "%s" END_OF_SUBJECT "the %s `%s` has been failing for %s, ", id,
+                   socket != NULL ? "Slack app" : "outgoing webhook",
+                   json_member_text(webhook, "name"), DURATION_TEXT(for_ms > 0 ? for_ms : 0));
+        if (json_is_true(socket))
+            buf_str(lines, "because it is not connected, or does not respond");
+        else if (status != 0)
             buf_printf(lines, "because its server returns HTTP %" PRId64, status);
         else
             buf_str(lines, "because its server cannot be reached");
-        buf_printf(lines,
-                   ADVICE
-                   "Repair that server, and the waiting events arrive within 10 minutes. Or "
-                   "run `parley bot remove %s`\n",
+        buf_printf(lines, ADVICE "%s. Or run `parley bot remove %s`\n",
+                   json_is_true(socket)
+                       ? "Restart the app, and it gets the events of the last 10 minutes"
+                       : "Repair that server, and the waiting events arrive within 10 minutes",
                    json_member_text(webhook, "bot"));
     }
 }

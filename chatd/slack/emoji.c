@@ -84,16 +84,45 @@ char *emoji_reaction(const char *name)
     return result;
 }
 
+/* Return the row of the longest emoji that `text` starts with, or NULL. */
+static const struct emoji_name *longest_emoji(struct slice text)
+{
+    const struct emoji_name *found = NULL;
+    size_t first = 0;
+    for (size_t len = 1; len <= text.len; len++) {
+        for (size_t end = EMOJI_ROWS_COUNT; first < end;) {
+            size_t middle = (first + end) / 2;
+            if (strncmp(EMOJI_NAMES[EMOJI_ROWS[middle]].emoji, text.data, len) < 0)
+                first = middle + 1;
+            else
+                end = middle;
+        }
+        if (first == EMOJI_ROWS_COUNT) break;
+        const struct emoji_name *row = &EMOJI_NAMES[EMOJI_ROWS[first]];
+        if (strlen(row->emoji) < len || memcmp(row->emoji, text.data, len) != 0) break;
+        if (row->emoji[len] == '\0') found = row;
+    }
+    return found;
+}
+
+size_t emoji_to_name(struct slice text, struct buf *out)
+{
+    static const char AS_EMOJI[] = "\ufe0f"; /* Many keyboards add it where it is redundant. */
+    bool is_ascii = text.len < 2 || (((const uint8_t *)text.data)[1] & 0x80) == 0;
+    const struct emoji_name *row = is_ascii ? NULL : longest_emoji(text);
+    if (row == NULL) return 0;
+    struct slice tone = slice_str(row->name), name = slice_split(&tone, ':');
+    buf_printf(out, ":%.*s:", (int)name.len, (const char *)name.data);
+    if (tone.len > 0) buf_printf(out, ":skin-tone-%s:", (const char *)tone.data);
+    size_t len = strlen(row->emoji);
+    return len + (slice_starts(slice_from(text, len), AS_EMOJI) ? strlen(AS_EMOJI) : 0);
+}
+
 void emoji_reaction_name(struct slice emoji, struct buf *out)
 {
-    for (const struct emoji_name *one = EMOJI_NAMES; one < EMOJI_NAMES + EMOJI_NAMES_COUNT; one++) {
-        if (!slice_is(emoji, one->emoji)) continue;
-        struct slice tone = slice_str(one->name);
-        buf_append(out, slice_split(&tone, ':'));
-        if (tone.len > 0) buf_printf(out, "::skin-tone-%s", (const char *)tone.data);
-        return;
-    }
-    bool is_custom = emoji.len > 2 && slice_starts(emoji, ":");
-    buf_append(out,
-               is_custom ? (struct slice){(const char *)emoji.data + 1, emoji.len - 2} : emoji);
+    struct buf name = {0};
+    if (emoji_to_name(emoji, &name) == emoji.len) emoji = buf_bytes(&name);
+    bool has_colons = emoji.len > 2 && slice_starts(emoji, ":");
+    buf_append(out, has_colons ? slice_range(emoji, 1, emoji.len - 1) : emoji);
+    buf_free(&name);
 }

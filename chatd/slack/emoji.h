@@ -13,10 +13,17 @@ struct emoji_name {
 };
 extern const struct emoji_name EMOJI_NAMES[];
 extern const size_t EMOJI_NAMES_COUNT;
+/* For each emoji, the index of its first name in that table, sorted by the emoji's bytes. */
+extern const uint16_t EMOJI_ROWS[];
+extern const size_t EMOJI_ROWS_COUNT;
 
 /* Return the length of the :name: at the start of `text`, including any skin tone, or 0 if there is
  * none. *emoji is set to the emoji, or to NULL for an unknown name, such as a custom emoji. */
 size_t emoji_find(struct slice text, const char **emoji);
+
+/* The reverse: if `text` starts with an emoji, append its :name: and return its length, or else 0.
+ */
+size_t emoji_to_name(struct slice text, struct buf *out);
 
 /* Return the emoji for a reaction's name, or ":name:" for a custom emoji. The caller frees the
  * result. */

@@ -14,10 +14,16 @@ for (const { emoji, shortcodes = [], skins = [] } of JSON.parse(readFileSync(tab
             add(`${name}:${tones.join('-')}`, skin.emoji);
         }
     }
-const rows = [...signs.keys()].sort().map((name) => `    {"${name}", "${signs.get(name)}"},\n`);
+const names = [...signs.keys()].sort();
+const firstRows = new Map();
+for (const [row, name] of [...names.entries()].reverse()) firstRows.set(signs.get(name), row);
+const sorted = [...firstRows.keys()].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
+const rows = names.map((name) => `    {"${name}", "${signs.get(name)}"},\n`);
 writeFileSync(
     out,
     '#include "chatd/slack/emoji.h"\n\n' +
         `const struct emoji_name EMOJI_NAMES[] = {\n${rows.join('')}};\n` +
-        `const size_t EMOJI_NAMES_COUNT = ${rows.length};\n`,
+        `const size_t EMOJI_NAMES_COUNT = ${rows.length};\n` +
+        `const uint16_t EMOJI_ROWS[] = {${sorted.map((emoji) => firstRows.get(emoji))}};\n` +
+        `const size_t EMOJI_ROWS_COUNT = ${sorted.length};\n`,
 );

@@ -55,8 +55,8 @@ static void app_step(struct app *app);
 
 static void enqueue(struct app_chat *chat)
 {
-    if (chat->prev == NULL && chat->tail != NULL && chat->head > chat->progress.done)
-        DL_APPEND(chat->app->due, chat);
+    bool is_due = chat->head > chat->progress.done || chat->progress.failing_ms != 0;
+    if (chat->prev == NULL && chat->tail != NULL && is_due) DL_APPEND(chat->app->due, chat);
 }
 
 static void dequeue(struct app_chat *chat)
@@ -114,8 +114,8 @@ static void follow(struct app *app, struct app_chat *chat, struct slice id, seq_
         HASH_ADD_KEYPTR(hh, app->chats, chat->id, id.len, chat);
     }
     /* A channel's earlier history is not news, even if the bot may read it. */
-    if (chat_parse(id, NULL, NULL) == CHAT_GROUP && chat->progress.done < joined)
-        chat->progress.done = joined;
+    if (chat_parse(id, NULL, NULL) == CHAT_GROUP && chat->progress.done + 1 < joined)
+        chat->progress.done = joined - 1;
     if (chat->tail == NULL)
         chat->tail = client_tail_open(app->all->worker->client, id, TAIL_HEADS,
                                       (struct tail_position){}, false, &HANDLERS, chat);

@@ -2,6 +2,7 @@
 #include "chatd/bots/apps/app_page.h"
 
 #include "chatd/bots/app_call.h"
+#include "chatd/bots/apps/socket_mode.h"
 #include "chatd/bots/slack_event.h"
 #include "chatd/db/integrations.h"
 #include "chatd/rpc/rpc.h"
@@ -62,6 +63,7 @@ static bool is_taken(struct task *task, const struct outgoing_request *request)
     return json_is_text(json_object_get(answer, "error"), "unhandled request");
 }
 
+/* Returns ERR_REJECTED if the app does not take the event. */
 static int post(const struct app_page *page, const struct slack_delivery *delivery,
                 const json_t *event)
 {
@@ -81,7 +83,23 @@ static int post(const struct app_page *page, const struct slack_delivery *delive
     /* Many apps ignore retries, so an event that no socket got must not be marked as one. */
     progress->failures_count += !(request.unconnected && starts_with(request.url, SOCKET_URL));
     progress->last_status = request.status;
-    return ERR_BUSY;
+    return ERR_REJECTED;
+}
+
+/* A `join` has one payload for each user. That of an undeletion only restores the members. */
+static int deliver_joins(const struct app_page *page, struct slack_delivery delivery,
+                         const json_t *event)
+{
+    const json_t *body = json_object_get(event, "b"), *users = json_object_get(body, "users");
+    const char *id = delivery.id;
+    if (!subscribes(page, APP_MEMBER_JOINED) || slack_flag(body, "returned")) return 0;
+    for (unsigned *i = &page->progress->parts_done; *i < json_array_size(users); ++*i) {
+        delivery.id = task_format(page->task, "%s-%u", id, *i).data;
+        delivery.joiner = json_slice(json_array_get(users, *i));
+        int err = post(page, &delivery, event);
+        if (err != 0) return err;
+    }
+    return 0;
 }
 
 static int deliver_event(const struct app_page *page, struct slack_delivery delivery,
@@ -93,15 +111,19 @@ static int deliver_event(const struct app_page *page, struct slack_delivery deli
         task_format(page->task, "%016llx-%llu", (unsigned long long)hash64_seed(page->chat, epoch),
                     (unsigned long long)seq)
             .data;
+    if (page->progress->partial != seq) page->progress->parts_done = 0;
+    page->progress->partial = seq;
+    if (json_is_text(json_object_get(event, "k"), "join"))
+        return deliver_joins(page, delivery, event);
     bool mentions = kind != APP_MESSAGE_IM && slack_mentions_bot(event, page->bot);
     if (json_is_text(json_object_get(event, "k"), "react"))
         kind = json_is_false(json_object_get(json_object_get(event, "b"), "on"))
                    ? APP_REACTION_REMOVED
                    : APP_REACTION_ADDED;
-    bool is_due = subscribes(page, kind) && page->progress->mention_due != seq;
+    bool is_due = subscribes(page, kind) && page->progress->parts_done == 0;
     int err = is_due ? post(page, &delivery, event) : 0;
     if (err != 0 || !mentions || !subscribes(page, APP_MENTION)) return err;
-    page->progress->mention_due = seq;
+    page->progress->parts_done = 1;
     delivery.mention = true;
     return post(page, &delivery, event);
 }
@@ -111,25 +133,37 @@ static struct slice position_key(const struct app_page *page)
     return db_name(page->task, USER_APP_POSITION, page->chat);
 }
 
-/* If this fails, the next page makes up for it. */
-static void store_position(const struct app_page *page)
+static struct slice failure_key(const struct app_page *page)
 {
+    return db_name(page->task, USER_APP_FAILURE, page->chat);
+}
+
+/* If this fails, the next page makes up for it. */
+static void store_position(const struct app_page *page, int64_t failing_ms)
+{
+    struct app_progress *progress = page->progress;
     struct db_txn *txn = db_txn(page->task, db_name(page->task, USER_STREAM, page->bot));
-    struct buf *value = task_buf(page->task);
-    buf_varint(value, page->progress->done);
+    struct buf *value = task_buf(page->task), *failure = task_buf(page->task);
+    buf_varint(value, progress->done);
     db_set(txn, position_key(page), buf_bytes(value));
-    (void)!db_commit(txn);
+    buf_u64(failure, (uint64_t)failing_ms);
+    buf_varint(failure, progress->last_status > 0 ? (uint64_t)progress->last_status : 0);
+    if (failing_ms != 0) db_set(txn, failure_key(page), buf_bytes(failure));
+    if (failing_ms == 0 && progress->failing_ms != 0) db_drop(txn, failure_key(page));
+    if (db_commit(txn) == 0) progress->failing_ms = failing_ms;
 }
 
 static int load_position(const struct app_page *page)
 {
     struct app_progress *progress = page->progress;
-    struct item_view stored;
+    struct slice stream = db_name(page->task, USER_STREAM, page->bot);
+    struct item_view stored, failure;
     json_t *news;
-    int err = db_get(page->task, db_name(page->task, USER_STREAM, page->bot), position_key(page),
-                     &stored);
+    int err = db_get(page->task, stream, position_key(page), &stored);
+    if (err == 0) err = db_get(page->task, stream, failure_key(page), &failure);
     if (err != 0) return err;
-    struct reader value = reader_of(stored.value);
+    struct reader value = reader_of(stored.value), since = reader_of(failure.value);
+    progress->failing_ms = (int64_t)read_u64(&since);
     seq_t done = stored.version != 0 ? read_varint(&value) : 0;
     if (progress->done < done) progress->done = done;
     if (progress->done + PAGE_EVENTS >= page->head) return 0;
@@ -169,13 +203,11 @@ static int deliver_events(const struct app_page *page, const json_t *chat, const
     return 0;
 }
 
-int app_page_deliver(const struct app_page *page)
+static int deliver_page(const struct app_page *page)
 {
     struct app_progress *progress = page->progress;
     json_t *chat = NULL, *history;
-    int err = progress->loaded ? 0 : load_position(page);
-    progress->loaded = err == 0 && *page->active;
-    if (err == 0 && progress->done < page->head) err = ask(page, "chat.get", json_object(), &chat);
+    int err = progress->done < page->head ? ask(page, "chat.get", json_object(), &chat) : 0;
     seq_t first = (seq_t)slack_integer(chat, "first");
     if (progress->done + 1 < first) progress->done = first - 1;
     seq_t before = progress->done;
@@ -187,6 +219,26 @@ int app_page_deliver(const struct app_page *page)
     if (err == ERR_NOT_FOUND) progress->done = page->head;
     if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
     err = deliver_events(page, chat, history);
-    if (progress->done > before && *page->active) store_position(page);
     return err == 0 && progress->done == before ? ERR_BUSY : err;
+}
+
+int app_page_deliver(const struct app_page *page)
+{
+    struct app_progress *progress = page->progress;
+    int err = progress->loaded ? 0 : load_position(page);
+    if (err == ERR_NOT_FOUND) progress->done = page->head;
+    progress->loaded = err == 0 && *page->active;
+    if (err != 0) return err == ERR_NOT_FOUND ? 0 : err;
+    /* Skip old events only once the app is back, so that it counts as failing until then. */
+    if (progress->failing_ms != 0 && slice_starts(page->server.url, SOCKET_URL) &&
+        !socket_is_connected(page->task, page->bot))
+        return ERR_REJECTED;
+    const struct app_progress before = *progress;
+    err = deliver_page(page);
+    int64_t failing_ms = err == 0 ? 0 : progress->failing_ms;
+    if (err == ERR_REJECTED && failing_ms == 0) failing_ms = env_wall_ms(page->task->env);
+    bool changed = progress->done != before.done || failing_ms != progress->failing_ms ||
+                   progress->last_status != before.last_status;
+    if (changed && progress->loaded && *page->active) store_position(page, failing_ms);
+    return err == 0 && progress->failing_ms != 0 ? ERR_BUSY : err; /* The store failed. */
 }

@@ -10,9 +10,11 @@ struct worker;
 /* How far an app is in a chat. To start at the stored position, zero it. */
 struct app_progress {
     seq_t done;
-    seq_t mention_due;       /* This message was delivered, but its `app_mention` was not. */
+    seq_t partial; /* An event with several payloads, of which `parts_done` were delivered. */
+    unsigned parts_done;
     unsigned failures_count; /* Failed attempts to deliver the next event. */
     int last_status;
+    int64_t failing_ms; /* The time in the stored USER_APP_FAILURE, or 0. */
     bool loaded;
 };
 

@@ -63,18 +63,33 @@ static bool channel_info(struct api_call *call)
 
 static bool open_direct(struct api_call *call)
 {
-    struct slice user = api_text(call, "users");
-    if (user.len == 0) return channel_info(call);
-    if (memchr(user.data, ',', user.len) != NULL)
-        return api_fail(call, "too_many_users", "Parley opens a conversation with only one user");
-    int err = id_valid(user) ? api_check_user(call->task, user) : ERR_NOT_FOUND;
-    if (err != 0)
-        return err == ERR_NOT_FOUND ? api_fail(call, "user_not_found", NULL)
-                                    : api_unavailable(call);
-    const json_t *chat = api_ask(call, "chat.direct", json_pack("{s:o}", "to", slack_string(user)),
-                                 "user_not_found");
+    enum { USERS_MAX = 8 }; /* As in Slack. */
+    struct slice rest = api_text(call, "users");
+    json_t *users = slack_own(call->task, json_array());
+    char key[SECRET_BYTES + 1];
+    if (rest.len == 0) return channel_info(call);
+    for (unsigned count = 1; rest.len > 0; count++) {
+        struct slice user = slice_split(&rest, ',');
+        (void)slice_after(user, " ", &user);
+        if (count > USERS_MAX) return api_fail(call, "too_many_users", NULL);
+        int err = id_valid(user) ? api_check_user(call->task, user) : ERR_NOT_FOUND;
+        if (err != 0)
+            return err == ERR_NOT_FOUND ? api_fail(call, "user_not_found", NULL)
+                                        : api_unavailable(call);
+        bool is_own = slice_equal(user, call->bot) && (rest.len > 0 || json_array_size(users) > 0);
+        if (!is_own && !json_contains(users, task_copy(call->task, user).data))
+            json_array_append_new(users, slack_string(user));
+    }
+    bool is_pair = json_array_size(users) == 1;
+    secret_make(key);
+    const json_t *chat =
+        api_ask(call, is_pair ? "chat.direct" : "chat.new",
+                is_pair ? json_pack("{s:O}", "to", json_array_get(users, 0))
+                        : json_pack("{s:s, s:O, s:b}", "key", key, "users", users, "direct", true),
+                "user_not_found");
     if (chat == NULL) return false;
-    json_object_set_new(call->result, "channel", channel_of(call, chat, TYPE_IM, true));
+    json_object_set_new(call->result, "channel",
+                        channel_of(call, chat, is_pair ? TYPE_IM : TYPE_MPIM, true));
     return true;
 }
 

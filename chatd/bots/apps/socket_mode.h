@@ -26,5 +26,7 @@ MUST_CHECK int socket_ticket(struct task *task, struct slice bot, const char *ma
 /* Send request->body, which is an envelope without its id, and wait for the acknowledgment. The
  * results and errors are those of outgoing_fetch. */
 MUST_CHECK int socket_fetch(struct task *task, struct slice bot, struct outgoing_request *request);
+/* Whether the app has a connection, or gets one within a second. */
+bool socket_is_connected(struct task *task, struct slice bot);
 
 #endif /* CHATD_BOTS_APPS_SOCKET_MODE_H_ */

@@ -1,4 +1,5 @@
-/* chatd/bots/apps/socket_relay.c -- see socket_relay.h. It also has socket_fetch of socket_mode.h.
+/* chatd/bots/apps/socket_relay.c -- see socket_relay.h. It also has the calling side of
+ * socket_mode.h.
  */
 #include "chatd/bots/apps/socket_relay.h"
 
@@ -96,6 +97,19 @@ static int await_nonzero(struct task *task, const uint64_t *value, uint64_t limi
         waited_ms = env_now_ms(task->env) - began_ms;
     }
     return 0;
+}
+
+bool socket_is_connected(struct task *task, struct slice bot)
+{
+    static const struct tail_handlers HANDLERS = {.session = session_seen};
+    struct exchange exchange = {0};
+    if (task->scheduler->stopped) return false;
+    struct client_tail *tail =
+        client_tail_open(task->client, db_name(task, SOCKET_STREAM, bot), TAIL_HEADS,
+                         (struct tail_position){}, true, &HANDLERS, &exchange);
+    (void)await_nonzero(task, &exchange.newest, CONNECT_MS);
+    client_tail_close(tail);
+    return exchange.newest != 0;
 }
 
 int socket_fetch(struct task *task, struct slice bot, struct outgoing_request *request)

@@ -131,17 +131,49 @@ test('the app gets the events of each chat that its bot joins, in order', async 
     assert.ok(!events.some(({ text }) => text === 'while it was out'));
 });
 
+test('emoji in a text arrive as their names', async () => {
+    const typed = '👋 a👍🏽b ⚡️ 1️⃣ 👩‍🚀👩 © é 1 :shipit:';
+    const { s } = await bob.say(ops, typed);
+    const { text } = await first(
+        events,
+        ({ ts = '', channel }) => channel === ops && seqOf(ts) === s,
+    );
+    assert.equal(
+        text,
+        ':wave: a:+1::skin-tone-4:b :zap: :one: :female-astronaut::woman: © é 1 :shipit:',
+    );
+});
+
+test('the app learns of each new member of a channel, including its own bot', async () => {
+    const c = await group('Welcome', { users: [], settings: { join: 'open' } });
+    await alice.ask('chat.add', { c, users: [bot, 'carol'] });
+    await bob.ask('chat.join', { c });
+    const joins = () =>
+        events.filter(({ type, channel }) => type === 'member_joined_channel' && channel === c);
+    await until('Bob has joined', () => joins().some(({ user }) => user === 'bob'));
+    assert.deepEqual(
+        joins().map((event) => [event.user, event.inviter, event.channel_type]),
+        [
+            [bot, 'alice', 'C'],
+            ['carol', 'alice', 'C'],
+            ['bob', undefined, 'C'],
+        ],
+    );
+    assert.equal(new Set(joins().map(({ body }) => body.event_id)).size, 3);
+    await alice.ask('chat.delete', { c });
+});
+
 test('an app that restarts gets what it has missed, and a URL works once', async () => {
     await app.stop();
-    const { s: th } = await bob.say(ops, 'missed');
-    await post(); // What the app writes in the meantime does not count as reading.
-    await bob.say(ops, 'missed in a thread', { th });
-    await post();
     const { url } = await api.apps.connections.open();
     const used = new WebSocket(url);
     assert.equal(JSON.parse((await once(used, 'message'))[0].data).type, 'hello');
     used.close();
     assert.equal((await once(new WebSocket(url), 'close'))[0].code, 4501);
+    const { s: th } = await bob.say(ops, 'missed');
+    await post(); // What the app writes in the meantime does not count as reading.
+    await bob.say(ops, 'missed in a thread', { th });
+    await post();
     await startApp();
     await heard('missed');
     await heard('missed in a thread');
@@ -161,6 +193,11 @@ test('a command is answered over the socket, and a private reply can have button
     );
     const run = (text) => bob.ask('command', { c: ops, name: 'deploy', text });
     assert.equal((await run('now')).text, 'Deploying for @Bob B');
+    await bob.say(`d/bob/${bot}`, 'hello');
+    await assert.rejects(
+        bob.ask('command', { c: `d/bob/${bot}`, name: 'deploy' }),
+        /slash commands do not work in direct messages/,
+    );
     await run('<!channel>'); // The app echoes it.
     const [echo] = (await bob.ask('hist', { c: ops, back: true, limit: 1 })).ev;
     assert.deepEqual(
@@ -320,6 +357,26 @@ test('users and conversations are described as the bot may see them', async () =
         );
     const opened = await api.conversations.open({ users: 'alice' });
     assert.equal((await post({ channel: opened.channel.id })).channel, `d/alice/${bot}`);
+    const open = async (users) => (await api.conversations.open({ users })).channel;
+    const trio = await open('alice,bob');
+    assert.deepEqual([trio.is_mpim, (await open(`bob, ${bot},alice,bob`)).id], [true, trio.id]);
+    assert.equal((await stored((await post({ channel: trio.id })).ts, trio.id)).u, bot);
+    assert.equal(await errorOf(open('alice,nobody')), 'user_not_found');
+});
+
+test('users.list has every user once', async () => {
+    const ids = Array.from({ length: 120 }, (_, n) => `person${n}`);
+    await Promise.all(ids.map((id) => cluster.user(id).ask('me.set', { name: `Person ${id}` })));
+    const members = await until('the directory is complete', async () => {
+        const pages = await Array.fromAsync(api.paginate('users.list'));
+        const all = pages.flatMap((page) => page.members);
+        return all.filter(({ id }) => ids.includes(id)).length === ids.length && all;
+    });
+    const { user } = await api.users.info({ user: 'bob' });
+    assert.deepEqual(
+        members.filter(({ id }) => id === 'bob'),
+        [user],
+    );
 });
 
 test('history and replies have current texts, reactions and bounds', async () => {
@@ -398,7 +455,13 @@ test('a file is uploaded as a form or by itself, and shared once', async () => {
 });
 
 test('an app that acknowledges no event still gets the next ones', async (t) => {
-    const { SLACK_APP_TOKEN: token, ...printed } = await addApp('Silent', '--chat', ops);
+    const { SLACK_APP_TOKEN: token, ...printed } = await addApp(
+        'Silent',
+        '--chat',
+        ops,
+        '--events',
+        'message.channels',
+    );
     const web = new bolt.webApi.WebClient(token, { slackApiUrl: printed.SLACK_API_URL });
     const [socket, got] = [new WebSocket((await web.apps.connections.open()).url), []];
     t.after(() => socket.close());
@@ -492,6 +555,18 @@ test('an app with a server gets only the events that it wants, until it has take
         ['message', 'help', undefined],
     ]);
     assert.equal(await errorOf(helper.client.apps.connections.open()), 'not_allowed_token_type');
+});
+
+test('a front-end that stops tells its sockets to reconnect', async () => {
+    await app.stop();
+    const { url } = await api.apps.connections.open();
+    await cluster.startFront(3);
+    const socket = new WebSocket(url.replace(new URL(url).host, new URL(cluster.origin(3)).host));
+    await once(socket, 'message');
+    const types = [];
+    socket.onmessage = ({ data }) => types.push(JSON.parse(data).type);
+    const [[{ code }]] = await Promise.all([once(socket, 'close'), cluster.stopFront(3)]);
+    assert.deepEqual([types.at(-1), code], ['disconnect', 4001]);
 });
 
 test('a socket gets nothing once its token is replaced', async () => {

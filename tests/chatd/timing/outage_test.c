@@ -456,6 +456,39 @@ Test(outage, an_outgoing_webhook_waits_for_its_server_however_long_that_takes)
     receiver_close(&server);
 }
 
+Test(outage, a_slack_app_is_reported_until_it_takes_its_events)
+{
+    struct receiver server = {0};
+    set_up(1, 1);
+    relaunch(1, RECEIVER_REACH);
+    cluster_advance(5 * SECOND);
+    receiver_open(&server);
+    must("ann#", "chat.get", "'c':'$C'");
+    MUST("app add Deployer --events message.channels --chat %s --url http://127.0.0.1:1",
+         said(&response, "c"));
+    must("ann#", "send", "'c':'$C','key':'1','k':'msg','b':{'text':'Lost'}");
+    expect_email("because it is not connected");
+    scene_move_clock(20 * MINUTE); /* The event is now too old for Socket Mode. */
+    relaunch(1, RECEIVER_REACH);
+    cluster_advance(MINUTE);
+    must("ann#", "send", "'c':'$C','key':'2','k':'msg','b':{'text':'Next'}");
+    MUST("bot list");
+    cr_expect_not_null(
+        strstr(output, "(Slack app; to: socket; events: message.channels) (failing since "), "%s",
+        output);
+    cr_expect_not_null(strstr(output, "; waiting events: 2)"), "%s", output);
+    expect_status("webhook_failing", true);
+
+    MUST("app add --app Deployer --to http://127.0.0.1:%u/ --url http://127.0.0.1:1", server.port);
+    for (int i = 0; i < 2; i++) {
+        receiver_take(&server);
+        receiver_answer(&server, 204, "");
+    }
+    cluster_advance(2 * MINUTE);
+    expect_status("webhook_failing", false);
+    receiver_close(&server);
+}
+
 /* Any worker may handle the upload, and the user does not try again. */
 Test(outage, a_bucket_that_stays_down_is_reported_after_one_upload)
 {
