@@ -13,13 +13,7 @@ enum { HOPS_MAX = 16 };
 
 int transport_proxy_parse(const char *text, struct network *out)
 {
-    static const uint8_t ZEROES[8] = {0};
-    if (network_parse(text, out) != 0) return -1;
-    /* Treat a single IPv6 address as its /64, because a host may send from any address in that
-     * range. IPv4 addresses and ::1, whose first 64 bits are zero, must match exactly. */
-    if (strchr(text, '/') == NULL && memcmp(out->address, ZEROES, sizeof(ZEROES)) != 0)
-        out->bits = 64;
-    return 0;
+    return network_parse(text, out) == 0 ? 0 : -1;
 }
 
 bool is_proxy(const struct transport *t, const uint8_t address[16])
