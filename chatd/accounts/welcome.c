@@ -45,25 +45,43 @@ static int call_as(struct task *task, struct worker *worker, struct slice user, 
     return reply.status >= 500 || (reply.status == 429 && reply.after_ms > 0) ? ERR_BUSY : ERR_PERM;
 }
 
+/* Find the public channel "general", which an import may have brought, or else create it. *general
+ * is empty if that channel is archived. */
+static int ensure_general(struct task *task, struct worker *worker, struct slice user,
+                          struct slice *general)
+{
+    struct slice own = chat_group(user, slice_str(GENERAL_KEY), task_alloc(task, GROUP_BYTES));
+    struct group_state state;
+    int err = group_find_same_title(task, own, slice_str("general"), general);
+    if (err != 0) return err;
+    if (general->len == 0) {
+        *general = own;
+        return call_as(task, worker, user, "chat.new", slice_str(GENERAL_FIELDS));
+    }
+    err = group_state_read(task, *general, &state);
+    if (err == 0 && state.archived) general->len = 0;
+    return err;
+}
+
 static int set_up(struct task *task, struct worker *worker, struct slice user, struct slice name)
 {
     struct org_profile org;
     struct item_view rank;
-    char general[GROUP_BYTES];
+    struct slice general = {0};
     if (name.len == 0) return 0;
     int err = org_profile_read(task, &org);
     if (err == 0) err = db_get(task, db_name(task, USER_STREAM, user), slice_str(USER_RANK), &rank);
     if (err != 0 || org.name.len > 0 || !slice_is(rank.value, RANK_ADMIN)) return err;
 
+    if (org.channels_count == 0) err = ensure_general(task, worker, user, &general);
     struct buf *fields = task_buf(task);
     out_object(fields);
     out_key_string(fields, "name", name);
-    if (org.channels_count == 0) {
+    if (general.len > 0) {
         out_key(fields, "channels");
         out_array(fields);
-        out_string(fields, chat_group(user, slice_str(GENERAL_KEY), general));
+        out_string(fields, general);
         out_array_end(fields);
-        err = call_as(task, worker, user, "chat.new", slice_str(GENERAL_FIELDS));
     }
     out_object_end(fields);
     if (err == 0) err = set_default_notifications(task);

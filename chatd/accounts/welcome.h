@@ -29,7 +29,7 @@ struct welcome {
     struct slice group;   /* The first of the invitation's groups that the user joined. */
 };
 /* Welcome a user who has signed up. If `org` is not empty, the organization has no name and the
- * user is an administrator, name it and create the default channel "general". A repetition never
+ * user is an administrator, name it and make "general" its default channel. A repetition never
  * adds the user to a chat that they have left. The outbox finishes any step that fails. */
 struct welcome welcome_user(struct rpc *rpc, struct slice user, struct slice org);
 

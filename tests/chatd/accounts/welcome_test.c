@@ -117,6 +117,33 @@ Test(welcome, the_founder_sets_up_general_and_colleagues_join_it)
     free(member);
 }
 
+Test(welcome, naming_the_organization_uses_an_existing_general)
+{
+    struct user ben = newcomer("", "Ben", "");
+    char general[64];
+    cr_assert_eq(ask(&ben, "chat.new",
+                     "{\"key\":\"a\",\"title\":\"General\",\"settings\":{\"join\":\"open\"}}"),
+                 200);
+    snprintf(general, sizeof(general), "%s", said(&b, "c"));
+    struct user ada = newcomer("--admin", "Ada", ACME);
+    cr_expect_str_eq(ada.channel, general);
+    cr_assert_eq(ask(&ada, "chat.find", "{}"), 200);
+    cr_expect_eq(count("groups"), 1);
+}
+
+Test(welcome, an_archived_general_does_not_become_the_default_channel)
+{
+    struct user ben = newcomer("", "Ben", "");
+    cr_assert_eq(ask(&ben, "chat.new",
+                     "{\"key\":\"a\",\"title\":\"general\",\"settings\":{\"join\":\"open\"}}"),
+                 200);
+    cr_assert_eq(ask(&ben, "chat.archive", "{\"c\":\"%s\"}", said(&b, "c")), 200);
+    struct user ada = newcomer("--admin", "Ada", ACME);
+    cr_assert_eq(ask(&ada, "org.get", "{}"), 200);
+    cr_expect_str_eq(said(&b, "name"), "Acme");
+    cr_expect_eq(count("channels"), 0);
+}
+
 Test(welcome, an_existing_organization_changes_only_when_an_administrator_asks)
 {
     struct user ben = newcomer("", "Ben", ACME);
