@@ -198,11 +198,13 @@ static enum oidc_result fetch_userinfo(struct oidc_exchange *exchange, const jso
 
 /* Check that the provider granted the scopes that reveal a user's groups. Return a missing scope,
  * or NULL. The authorization request passes through the browser, so a guest could remove a scope to
- * hide their groups. */
-static const char *scope_withheld(const struct oidc_exchange *exchange, const json_t *tokens)
+ * hide their groups. A login whose response lists no scopes therefore proves none. A renewal need
+ * not repeat the scopes of its login. */
+static const char *scope_withheld(const struct oidc_exchange *exchange, const json_t *tokens,
+                                  bool is_login)
 {
     const char *granted = json_member_text(tokens, "scope");
-    if (granted[0] == '\0') return NULL;
+    if (granted[0] == '\0' && !is_login) return NULL;
     if (strstr(granted, "profile") == NULL) return "profile";
     return wants_groups_scope(exchange) && strstr(granted, "groups") == NULL ? "groups" : NULL;
 }
@@ -227,12 +229,13 @@ static enum oidc_result person_read(struct oidc_exchange *exchange, const char *
         (guests != NULL && !out->guest);
     if (end == OIDC_OK && needs_userinfo) end = fetch_userinfo(exchange, tokens, out);
     json_decref(claims);
-    const char *scope = scope_withheld(exchange, tokens);
+    const char *scope = scope_withheld(exchange, tokens, is_login);
     if (end != OIDC_OK || guests == NULL || out->has_groups || scope == NULL) return end;
     out->guest = true;
     return oidc_fail(exchange, OIDC_OK,
-                     "the provider sent no groups and did not grant the scope %s, so the user is "
-                     "treated as a guest: allow that scope for this client",
+                     "the provider sent no groups and did not report the scope %s as granted, so "
+                     "the user is treated as a guest: allow that scope for this client, or put "
+                     "the user in any group",
                      scope);
 }
 

@@ -485,7 +485,16 @@ test('without userinfo, the roles in an ID token can only demote a user', async 
 test('a guest cannot become a member by removing the groups scope', async (t) => {
     const usual = provider.claimsOf.bind(provider);
     t.mock.method(provider, 'claimsOf', (id) => ({ ...usual(id), groups: ['guests'] }));
-    assert.equal(await logInByHttp('gil', (url) => url.replace(/(%20|\+)groups/, '')), 'guest');
+    const withoutGroups = (url) => url.replace(/(%20|\+)groups/, '');
+    assert.equal(await logInByHttp('gil', withoutGroups), 'guest');
+
+    // RFC 6749 lets a provider leave out the scopes if it has granted those that were requested.
+    const omitScope = (ctx) => delete ctx.body.scope;
+    provider.oidc.on('grant.success', omitScope);
+    t.after(() => provider.oidc.off('grant.success', omitScope));
+    assert.equal(await logInByHttp('gil', withoutGroups), 'guest');
+    provider.claimsOf.mock.restore();
+    assert.equal(await logInByHttp('zoe'), 'member');
 });
 
 test("the provider's groups bring channels, also where they decide no role", async (t) => {
