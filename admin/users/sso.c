@@ -19,7 +19,9 @@ struct move_options {
 };
 
 static const struct command_option MOVE_OPTIONS[] = {
-    {"undo", NULL, "Stop giving the users of NEW the accounts that were created under OLD",
+    {"undo", NULL,
+     "Stop giving the users of NEW the accounts that were created under OLD, and log out everyone "
+     "who is linked to single sign-on",
      OPTION_FLAG(move_options, undo)},
     {0}};
 
@@ -74,6 +76,37 @@ static void undo_move(struct issuer *issuer, const struct issuer *former)
     issuer->count = kept;
 }
 
+struct logouts {
+    struct task *task;
+    int err;
+};
+
+static void log_out_if_linked(void *arg, const struct person_view *person)
+{
+    struct logouts *logouts = arg;
+    if (!person->sso || logouts->err != 0) return;
+    int err =
+        identity_log_out(logouts->task, (struct identity_logout){.user = slice_str(person->id)});
+    if (err != ERR_NOT_FOUND) logouts->err = err;
+}
+
+/* A session does not record its issuer, so any linked account may have a stranger in it. */
+static int log_out_linked_users(struct task *task)
+{
+    struct logouts logouts = {.task = task};
+    char after[DIRECTORY_KEY_BYTES + 1] = "", next[sizeof(after)];
+    const struct people_query wanted = {
+        .words = "", .after = after, .limit = PAGE_PEOPLE, .no_bots = true};
+    const struct task_block *mark = task_mark(task);
+    do {
+        int err = people_list(task, &wanted, log_out_if_linked, &logouts, next);
+        if (err != 0 || logouts.err != 0) return err != 0 ? err : logouts.err;
+        memcpy(after, next, sizeof(after));
+        task_free_since(task, mark);
+    } while (after[0] != '\0');
+    return 0;
+}
+
 static int move(struct cli *cli)
 {
     const struct move_options *options = cli->options;
@@ -102,16 +135,25 @@ static int move(struct cli *cli)
                              .data;
     rv = record_begin(cli, cli->link, "org.issuer", "", result, &audit);
     if (rv != 0) return rv;
-    err = issuer_write(task, &issuer);
+    /* Log the users out before the write, because an interrupted undo cannot be repeated after it.
+     * Do so again afterward, because they could log in until then. */
+    err = options->undo ? log_out_linked_users(task) : 0;
+    if (err == 0) err = issuer_write(task, &issuer);
     audit_close(audit, err);
     if (err != 0)
         return cli_fail(EXIT_FAILED, "%s", err_text(err == ERR_REJECTED ? ERR_BUSY : err));
+    err = options->undo ? log_out_linked_users(task) : 0;
+    if (err != 0)
+        return cli_fail(EXIT_FAILED,
+                        "the move is undone, but users who logged in meanwhile may still be logged "
+                        "in: %s",
+                        err_text(err));
     return output_result(
         json_pack("{s:s, s:s, s:b}", "old", from, "new", to, "moved", !options->undo), "%s%s\n",
         result,
-        former.version != 0 || options->undo
-            ? ""
-            : "; no login through that URL is on record, so check its spelling");
+        options->undo         ? "; everyone who is linked to single sign-on was logged out"
+        : former.version != 0 ? ""
+                              : "; no login through that URL is on record, so check its spelling");
 }
 
 /* ---- linking and unlinking a user ---- */

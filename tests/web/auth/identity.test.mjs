@@ -366,7 +366,10 @@ test('accounts follow the provider to a new URL, but only once that is declared'
     const registered = await oidc.Client.find(client);
     await registered.backchannelLogout('zoe');
     assert.deepEqual([await zoe.status('factor'), await duplicate.status('factor')], [401, 401]);
+    const stranger = await singleSignOn('max');
+    const local = await join('unlinked');
     await cluster.parley('sso', 'move', second, third, '--undo');
+    assert.deepEqual([await stranger.status('me.get'), await local.status('me.get')], [401, 200]);
     assert.equal((await visitProvider('zoe')).hash, '#signin=odd');
     await cluster.parley('sso', 'link', max.id, third, 'max');
     assert.equal((await singleSignOn('max')).id, max.id);
