@@ -68,7 +68,7 @@ void check_ldap(struct doctor *doctor)
 {
     struct ldap_settings settings = doctor->config->ldap;
     struct ldap_request request = {.settings = &settings, .count_missing = true};
-    size_t admins = 0, guests = 0, nameless = 0;
+    size_t admins = 0, guests = 0, nameless = 0, dated = 0;
     for (size_t i = 0; i < settings.urls_count; i++)
         if (strcmp(settings.urls[i], doctor->target) == 0) settings.urls[0] = settings.urls[i];
     settings.urls_count = 1;
@@ -81,6 +81,7 @@ void check_ldap(struct doctor *doctor)
         admins += request.people[i].admin && !request.people[i].guest;
         guests += request.people[i].guest;
         nameless += request.people[i].login.len == 0;
+        dated += request.people[i].password_changed != 0;
     }
     report_summary(doctor, "%speople: %zu, administrators: %zu, guests: %zu",
                    request.active_directory ? "Active Directory, " : "", request.people_count,
@@ -98,5 +99,9 @@ void check_ldap(struct doctor *doctor)
     check_missing(doctor, "ldap-admins", request.ignored.missing[DOUBT_ADMINS]);
     check_missing(doctor, "ldap-guests", request.ignored.missing[DOUBT_GUESTS]);
     note_ignored(doctor, &request.ignored, nameless);
+    if (dated == 0 && request.people_count > 0)
+        report_note(doctor,
+                    "No entry says when its password changed. Without that, a person's new "
+                    "password does not end their sessions. In OpenLDAP, add the ppolicy overlay.");
     report_note(doctor, "To see what the next sync will change, run `parley ldap sync --dry-run`");
 }

@@ -326,8 +326,10 @@ class OpenLdap(LdapCase):
         directory.restart(f"overlay ppolicy\nppolicy_default {policy}")
         thief, ben = log_in("anna"), log_in("ben")
         passkey = Passkey(thief)
+        self.assertIn("does not end their sessions", str(self.doctor()["notes"]))
         directory.set("anna", userPassword="a new password")
         changed_s = int(time.time())
+        self.assertNotIn("does not end their sessions", str(self.doctor()["notes"]))
         self.assertEqual(self.sync(), [("log out after a password change", "Anna")])
         self.assertEqual([thief.ask("me.get"), passkey.attempt(), ben.ask("me.get")], ["AUTH", "AUTH", "ok"])
 
