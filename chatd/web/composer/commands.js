@@ -21,6 +21,11 @@ const COMMAND = /^\/([a-z][a-z0-9_-]{0,31})(?:\s+([^]*))?$/;
 // The page handles these two, unless the chat has a command of that name.
 const REMIND = 'remind';
 const POLL = 'poll';
+const REMIND_ACTION = /^(?:list|help)\s*$/i;
+const REMIND_EXAMPLES = [
+    '/remind me in 10 minutes to check the oven',
+    '/remind #design Send your timesheets every Friday',
+];
 const TOAST_LETTERS = 200;
 const RESPONSES_MAX = 20; // In all chats together.
 
@@ -175,7 +180,8 @@ export class Commands {
         const toBot = one.c === app.client.direct(REMINDER_BOT); // It reads no messages.
         const command =
             commandOf(typed) ?? (toBot ? { name: REMIND, text: unescaped(typed) } : null);
-        if (command?.name === REMIND && this.hasBuiltIns) this.remind(typed, command.text);
+        if (command?.name === REMIND && !REMIND_ACTION.test(command.text))
+            this.remind(typed, command.text);
         else if (command) this.ask(typed, command);
         return command !== null;
     }
@@ -186,6 +192,18 @@ export class Commands {
         // The composer clears itself first. A bare command is not worth keeping as a draft.
         if (text) queueMicrotask(() => this.composer.giveBack(one, typed));
         remindDialog(this.composer, { c: one.c, th, typed, text });
+    }
+
+    /** Answers `/remind list` and `/remind help`. @param {string} c @param {string} action */
+    explainReminders(c, action) {
+        if (/^list/i.test(action)) return this.composer.app.openPage('later');
+        const lines = [
+            t('To set a reminder, type a time and a note. To see your reminders, type {command}.', {
+                command: '`/remind list`',
+            }),
+            ...REMIND_EXAMPLES.map((example) => `- \`${example}\``),
+        ];
+        this.add({ c, text: lines.join('\n') });
     }
 
     /** @param {string} typed @param {{name: string, text: string}} command */
@@ -202,6 +220,8 @@ export class Commands {
             else this.add({ c: one.c, text: said });
         } catch (/** @type {any} */ refusal) {
             const unknown = refusal.t === 'FIELD';
+            if (unknown && name === REMIND && REMIND_ACTION.test(text))
+                return this.explainReminders(one.c, text);
             const why = unknown
                 ? t('/{name} is not a command in this chat.', { name })
                 : whyNot(refusal);

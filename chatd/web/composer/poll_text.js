@@ -6,6 +6,7 @@ const QUOTED =
 const BETWEEN_QUOTES = /^(?:[\s,;|/、，،?]|\bor\b)*$/;
 const COMMA = /(?:[,;،]\s+|[、，])(?:or\s+)?|(?<!\d)[,;،]/;
 const QUESTION = /^(.+?(?:[?؟](?=[\s,])|？))[\s,、，]*(.+)$/;
+const COLON = /:(?<!(?:^|\s):[\w+-]+:)\s+|：/; // Not the colon that ends an :emoji:.
 const BULLET = /^(?:[-*•]|\d+[.)])\s+/;
 
 /** @param {string} text */
@@ -31,12 +32,19 @@ function quotedParts(text) {
     return question && parts.length < 2 ? null : [question, ...parts];
 }
 
-/** Reads `Question | A | B`, `Question? A, B`, `Question? A or B` and `Question, A, B`. @param {string} line */
+/** Returns the parts if there are at least three. @param {string} question @param {string} rest */
+const splitOptions = (question, rest, signs = ['|', COMMA, /\sor\s/]) =>
+    signs
+        .map((sign) => [question, ...rest.split(sign)])
+        .find((parts) => linesOf(parts.join('\n')).length > 2);
+
+/** Reads `Question | A | B`, `Question? A, B`, `Question: A or B` and `Question, A, B`. @param {string} line */
 function separatedParts(line) {
     const [, question = '', rest = line] = QUESTION.exec(line) ?? [];
     if (!question && /[?？؟]$/.test(line)) return [line];
-    const candidates = ['|', COMMA, /\sor\s/].map((sign) => [question, ...rest.split(sign)]);
-    return candidates.find((parts) => linesOf(parts.join('\n')).length > 2) ?? [line];
+    const [topic, list, ...more] = line.split(COLON);
+    const hasTopic = !question && list && more.length === 0 && !splitOptions('', line, ['|']);
+    return (hasTopic && splitOptions(topic, list)) || splitOptions(question, rest) || [line];
 }
 
 /** Returns the question, and then the options. @param {string} text */

@@ -32,6 +32,17 @@ test('the text of /poll is split however people separate its parts', () => {
     assert.deepEqual(partsOf("Who's in? 'I'm in' 'No'"), ["Who's in?", "I'm in", 'No']);
     assert.deepEqual(partsOf('Price? 1,000, 2,000'), ['Price?', '1,000', '2,000']);
     assert.deepEqual(partsOf('昼食？ピザ、スープ'), ['昼食？', 'ピザ', 'スープ']);
+    for (const text of [
+        'Best day: Mon, Tue',
+        'Best day: Mon or Tue',
+        'Best day: Mon | Tue',
+        'Best day：Mon、Tue',
+    ])
+        assert.deepEqual(partsOf(text), ['Best day', 'Mon', 'Tue'], text);
+    assert.deepEqual(partsOf('Start: 9:30, 10:00, 11:00'), ['Start', '9:30', '10:00', '11:00']);
+    assert.deepEqual(partsOf('Vote: day | Mon | Tue'), ['Vote: day', 'Mon', 'Tue']);
+    assert.deepEqual(partsOf('Vote: day? Mon, Tue'), ['Vote: day?', 'Mon', 'Tue']);
+    assert.deepEqual(partsOf('A :pizza: day, Mon, Tue'), ['A :pizza: day', 'Mon', 'Tue']);
     for (const text of ['Hi all, who is in, and when?', 'Shall we watch "Dune"', 'Tea or coffee?'])
         assert.deepEqual(partsOf(text), [text]);
 });

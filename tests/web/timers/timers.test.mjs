@@ -456,6 +456,19 @@ test('/remind #channel chooses that channel, and any other name is pointed out',
     assert.equal(await messageBox(page).inputValue(), '');
 });
 
+test('/remind help shows examples, and /remind list opens Later', async () => {
+    await openChat(c, 'Who has the keys?');
+    await messageBox(page).fill('/remind help');
+    await messageBox(page).press('Enter');
+    await page.locator('.answer code', { hasText: '/remind list' }).waitFor();
+    assert.deepEqual([await dialog().count(), await messageBox(page).inputValue()], [0, '']);
+    await press('Close', page.locator('.thread .answer'));
+    await messageBox(page).fill('/remind List ');
+    await messageBox(page).press('Enter');
+    await page.waitForURL(/#page=later/);
+    assert.equal(await dialog().count(), 0);
+});
+
 test('a channel that has its own /remind keeps it', async (t) => {
     const server = createServer((_, response) => response.end('{"text":"Noted by the bot"}'));
     await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -465,10 +478,13 @@ test('a channel that has its own /remind keeps it', async (t) => {
     await pages.cluster.parley('command', 'add', 'remind', '--chat', ops, '--to', url);
     await alice.say(ops, 'All quiet');
     await openChat(ops, 'All quiet');
-    await messageBox(page).fill('/remind the team');
-    await messageBox(page).press('Enter');
-    await page.getByText('Noted by the bot').waitFor();
-    assert.deepEqual([await dialog().count(), await messageBox(page).inputValue()], [0, '']);
+    for (const text of ['/remind the team', '/remind list']) {
+        await messageBox(page).fill(text);
+        await messageBox(page).press('Enter');
+        await page.getByText('Noted by the bot').waitFor();
+        assert.deepEqual([await dialog().count(), await messageBox(page).inputValue()], [0, '']);
+        await press('Close', page.locator('.thread .answer'));
+    }
 });
 
 const series = async () => (await timers()).find(({ repeat }) => repeat);
