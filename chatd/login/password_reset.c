@@ -16,6 +16,7 @@
 #include "chatd/accounts/second_factor.h"
 #include "chatd/accounts/text.h"
 #include "chatd/admin/identity.h"
+#include "chatd/admin/people.h"
 #include "chatd/limits/rates.h"
 #include "chatd/mail/mail.h"
 #include "chatd/rpc/rpc.h"
@@ -213,6 +214,19 @@ static int use_company_password(struct rpc *rpc, struct db_txn *txn, const struc
         (struct browser_login){.how = "by a reset link and an LDAP password", .by_ldap = true});
 }
 
+/* Report `first` if the user has no password and has never been online. */
+static int write_first(struct rpc *rpc, struct slice user)
+{
+    struct item_view password;
+    struct person_view *person = person_new(rpc->task);
+    (void)KEY_IN(person->id, "", user);
+    int err = db_get(rpc->task, KEY(USER_STREAM, user), slice_str(USER_PASSWORD), &password);
+    if (err != 0 || password.version != 0) return err;
+    err = people_read(rpc->task, person, 1);
+    if (err == 0 && person->seen_ms == 0) out_key_bool(rpc->reply, "first", true);
+    return err;
+}
+
 /* Redeem a reset link. A request without a password only validates the link, which the web client
  * does before it shows the form. */
 static int route_reset(struct rpc *rpc)
@@ -229,6 +243,8 @@ static int route_reset(struct rpc *rpc)
         err = managed.version != 0 ? use_company_password(rpc, txn, &link)
                                    : set_password(rpc, txn, &link, &login.value);
         if (err == 0 && login.key.len == 0) confirm_send_first(rpc, link.user);
+    } else if (err == 0) {
+        err = write_first(rpc, link.user);
     }
     if (err == ERR_NOT_FOUND) return rpc_refuse(rpc, (struct fault){.kind = FAULT_RESET});
     if (err == ERR_EXISTS) return rpc_refuse(rpc, (struct fault){.kind = FAULT_TAKEN});

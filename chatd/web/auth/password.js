@@ -45,9 +45,11 @@ export const oldPasswordField = (label = t('Your password')) =>
         html`<input type="password" name="old" autocomplete="current-password" required />`,
     );
 
-export const newPasswordField = () =>
+export const newPasswordField = (isFirst = false) =>
     labeled(
-        t('New password (at least {n} characters)', { n: LETTERS_MIN }),
+        isFirst
+            ? t('Password (at least {n} characters)', { n: LETTERS_MIN })
+            : t('New password (at least {n} characters)', { n: LETTERS_MIN }),
         html`<input type="password" name="password" autocomplete="new-password" required />`,
     );
 

@@ -30,13 +30,16 @@ export async function setPassword(code, allowed) {
     });
 }
 
-/** @param {{login?: string, factor?: boolean, ldap?: boolean}} link */
-function passwordText({ login, factor, ldap }) {
+/** @typedef {{login?: string, factor?: boolean, ldap?: boolean, first?: boolean}} Link */
+
+/** @param {Link} link */
+function passwordText({ login, factor, ldap, first }) {
     if (ldap)
         return t(
             'Enter your company password. This will log you out of other browsers and remove your passkeys.',
         );
     if (!login) return t('Choose a username and password for your next login.');
+    if (first) return t('Choose a password for your account.');
     return factor
         ? t(
               'Choose a new password. This will log you out of other browsers and remove your passkeys and authenticator app.',
@@ -48,14 +51,14 @@ function passwordText({ login, factor, ldap }) {
 
 /**
  * @param {string} code
- * @param {{login?: string, factor?: boolean, ldap?: boolean}} link
+ * @param {Link} link
  * @param {(user: string | null) => void} enter
  */
 function passwordCard(code, link, enter) {
     const { steps, element } = stepsCard(t('Welcome to Parley'));
     const inputs = [
         loginInput(link.login ?? '', Boolean(link.login)),
-        link.ldap ? oldPasswordField() : newPasswordField(),
+        link.ldap ? oldPasswordField() : newPasswordField(link.first),
     ];
     /** @param {Record<string, string>} fields */
     const save = ({ login, old, password = old }) => {

@@ -272,6 +272,7 @@ export class Composer {
         </button>`;
         const { quote } = this.draft.saved;
         const unsaved = t('This draft could not be saved in the browser. Keep this page open until you send it.');
+        const firstVersion = t('In an encrypted chat, members can still get the first version. To take it back, delete the message.');
         const absence = one?.direct && !closed && !edited && absenceIn(this.app.client, one.c);
         const above = [
             absence ? html`<div class="editing absence" dir="auto">${absence}</div>` : nothing,
@@ -280,6 +281,7 @@ export class Composer {
             this.paste.render(),
             html`<div role="status">${this.mentions.threadWarning() ?? this.hint?.render()}</div>`,
             edited ? html`<div class="editing"><span>${t('Editing message')}</span>${cancel}</div>` : nothing,
+            edited?.s && this.encrypted ? html`<div class="editing">${firstVersion}</div>` : nothing,
             wait && !edited && !closed ? html`<div class="editing" role="timer">${wait}</div>` : nothing,
             this.draft.isSaved ? nothing : html`<div class="editing" role="alert">${unsaved}</div>`,
             this.app.draftSync?.notice(this),

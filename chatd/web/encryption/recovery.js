@@ -35,6 +35,11 @@ export const recoveryKeyField = () => html`
 /** @param {string} key */
 const download = (key) => downloadText(`parley-recovery-key-${location.hostname}.txt`, `${key}\n`);
 
+const oldKeyText = () =>
+    t(
+        'Your old recovery key will stop working, but your devices and passkeys keep their access. If someone else may have had the key, reset encryption instead.',
+    );
+
 /** @param {Client} client */
 export async function addPasskey({ encryption, people, me }) {
     const passkey = await createPasskey(people.name(me), encryption.status.passkeys ?? []);
@@ -81,7 +86,7 @@ async function offerKey(client, wizard, setup) {
                     'If you lose your devices, you need this key to read your encrypted messages. Keep it somewhere safe, such as a password manager. Nobody can recover it for you.',
                 ),
             )}
-            ${replaces ? html`<p>${t('Your old recovery key will stop working.')}</p>` : ''}
+            ${replaces ? html`<p>${oldKeyText()}</p>` : ''}
             <p class="key-text recovery-key" dir="ltr" translate="no">${key}</p>
             <div class="buttons">
                 ${button(t('Copy'), () => copyText(key))}

@@ -468,6 +468,7 @@ export default {
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'اختر كلمة مرور جديدة. سيؤدي ذلك إلى تسجيل خروجك من المتصفحات الأخرى وإزالة مفاتيح المرور.',
     'Choose a time': 'اختر وقتًا',
+    'Choose a password for your account.': 'اختر كلمة مرور لحسابك.',
     'Choose a username and password for your next login.':
         'اختر اسم مستخدم وكلمة مرور لتسجيل الدخول في المرة القادمة.',
     'Choose a username, or use your email address': 'اختر اسم مستخدم أو استخدم بريدك الإلكتروني',
@@ -778,6 +779,8 @@ export default {
     'Imported an archive of {how}': 'استورد أرشيفًا من {how}',
     'In a shorter month, it is due on the last day.': 'في الشهر الأقصر، يحين في اليوم الأخير.',
     'In all chats': 'في كل المحادثات',
+    'In an encrypted chat, members can still get the first version. To take it back, delete the message.':
+        'في المحادثة المشفّرة، يظل بإمكان الأعضاء الحصول على النسخة الأولى. لسحبها، احذف الرسالة.',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'في المحادثة المشفّرة لا تقرأ الرسائلَ إلا أجهزةُ الأعضاء. هذه الميزة تجريبية.',
     'In {chat}': 'في {chat}',
@@ -1909,6 +1912,8 @@ export default {
     'Travel and places': 'سفر وأماكن',
     'Try again': 'إعادة المحاولة',
     'Turn on': 'تفعيل',
+    'To set a reminder, type a time and a note. To see your reminders, type {command}.':
+        'لضبط تذكير، اكتب وقتًا وملاحظة. لعرض تذكيراتك، اكتب {command}.',
     'Turn on encryption…': 'تفعيل التشفير…',
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'هل تريد تفعيل التشفير التام بين الطرفين؟ لن يقرأ الرسائل الجديدة إلا الأعضاء. لا يمكن إيقافه لاحقًا. ستتوقف معاينات الروابط وخطافات الويب والأوامر وروابط الدعوة عن العمل في هذه المحادثة.',
@@ -2214,7 +2219,8 @@ export default {
         'أصبح بإمكان جهازك الجديد قراءة محادثاتك المشفّرة.',
     'Your note is not end-to-end encrypted. The reminder only links to the message.':
         'ملاحظتك غير مشفّرة من طرف إلى طرف. يتضمن التذكير رابطًا إلى الرسالة فقط.',
-    'Your old recovery key will stop working.': 'سيتوقف مفتاح الاسترداد القديم عن العمل.',
+    'Your old recovery key will stop working, but your devices and passkeys keep their access. If someone else may have had the key, reset encryption instead.':
+        'سيتوقف مفتاح الاسترداد القديم عن العمل، لكن أجهزتك ومفاتيح المرور ستحتفظ بإمكانية الوصول. إذا كان من المحتمل أن شخصًا آخر حصل على المفتاح، فأعد تعيين التشفير بدلًا من ذلك.',
     'Your organization has turned off encrypted chats.': 'أوقفت مؤسستك المحادثات المشفّرة.',
     'Your organization requires an authenticator app or a passkey.':
         'تشترط مؤسستك استخدام تطبيق مصادقة أو مفتاح مرور.',

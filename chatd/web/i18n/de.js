@@ -488,6 +488,7 @@ export default {
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Wähle ein neues Passwort. Dadurch wirst du in anderen Browsern abgemeldet, und deine Passkeys werden entfernt.',
     'Choose a time': 'Zeitpunkt wählen',
+    'Choose a password for your account.': 'Wähle ein Passwort für dein Konto.',
     'Choose a username and password for your next login.':
         'Wähle einen Benutzernamen und ein Passwort für deine nächste Anmeldung.',
     'Choose a username, or use your email address':
@@ -804,6 +805,8 @@ export default {
     'In a shorter month, it is due on the last day.':
         'In einem kürzeren Monat gilt der letzte Tag.',
     'In all chats': 'In allen Chats',
+    'In an encrypted chat, members can still get the first version. To take it back, delete the message.':
+        'In einem verschlüsselten Chat können Mitglieder die erste Version weiterhin abrufen. Lösche die Nachricht, um sie zurückzunehmen.',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'In einem verschlüsselten Chat können nur die Geräte der Mitglieder Nachrichten lesen. Diese Funktion ist eine Vorschau.',
     'In {chat}': 'In {chat}',
@@ -1832,6 +1835,8 @@ export default {
     'Travel and places': 'Reisen und Orte',
     'Try again': 'Erneut versuchen',
     'Turn on': 'Einschalten',
+    'To set a reminder, type a time and a note. To see your reminders, type {command}.':
+        'Gib für eine Erinnerung eine Zeit und eine Notiz ein. Mit {command} siehst du deine Erinnerungen.',
     'Turn on encryption…': 'Verschlüsselung einschalten…',
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'Ende-zu-Ende-Verschlüsselung einschalten? Neue Nachrichten können dann nur die Mitglieder lesen. Sie lässt sich nicht wieder ausschalten. Linkvorschauen, Webhooks, Befehle und Einladungslinks funktionieren in diesem Chat dann nicht mehr.',
@@ -2146,8 +2151,8 @@ export default {
         'Dein neues Gerät kann jetzt deine verschlüsselten Chats lesen.',
     'Your note is not end-to-end encrypted. The reminder only links to the message.':
         'Deine Notiz ist nicht Ende-zu-Ende-verschlüsselt. Die Erinnerung verlinkt die Nachricht nur.',
-    'Your old recovery key will stop working.':
-        'Dein alter Wiederherstellungsschlüssel wird ungültig.',
+    'Your old recovery key will stop working, but your devices and passkeys keep their access. If someone else may have had the key, reset encryption instead.':
+        'Dein alter Wiederherstellungsschlüssel wird ungültig, aber deine Geräte und Passkeys behalten ihren Zugriff. Falls jemand anderes den Schlüssel gehabt haben könnte, setze stattdessen die Verschlüsselung zurück.',
     'Your organization has turned off encrypted chats.':
         'Deine Organisation hat verschlüsselte Chats ausgeschaltet.',
     'Your organization requires an authenticator app or a passkey.':

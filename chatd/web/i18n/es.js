@@ -479,6 +479,7 @@ export default {
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Elige una contraseña nueva. Se cerrará la sesión en los demás navegadores y se quitarán tus llaves de acceso.',
     'Choose a time': 'Elige una hora',
+    'Choose a password for your account.': 'Elige una contraseña para tu cuenta.',
     'Choose a username and password for your next login.':
         'Elige un nombre de usuario y una contraseña para tu próximo inicio de sesión.',
     'Choose a username, or use your email address':
@@ -792,6 +793,8 @@ export default {
     'Imported an archive of {how}': 'Importó un archivo de {how}',
     'In a shorter month, it is due on the last day.': 'En un mes más corto, vence el último día.',
     'In all chats': 'En todos los chats',
+    'In an encrypted chat, members can still get the first version. To take it back, delete the message.':
+        'En un chat cifrado, los miembros aún pueden obtener la primera versión. Para retirarla, elimina el mensaje.',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'En un chat cifrado, solo los dispositivos de los miembros pueden leer los mensajes. Esta función es una versión preliminar.',
     'In {chat}': 'En {chat}',
@@ -1808,6 +1811,8 @@ export default {
     'Travel and places': 'Viajes y lugares',
     'Try again': 'Reintentar',
     'Turn on': 'Activar',
+    'To set a reminder, type a time and a note. To see your reminders, type {command}.':
+        'Para crear un recordatorio, escribe una hora y una nota. Para ver tus recordatorios, escribe {command}.',
     'Turn on encryption…': 'Activar el cifrado…',
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         '¿Activar el cifrado de extremo a extremo? Solo los miembros podrán leer los mensajes nuevos. No se puede desactivar. Las vistas previas de enlaces, los webhooks, los comandos y los enlaces de invitación dejarán de funcionar en este chat.',
@@ -2120,8 +2125,8 @@ export default {
         'Tu nuevo dispositivo ya puede leer tus chats cifrados.',
     'Your note is not end-to-end encrypted. The reminder only links to the message.':
         'Tu nota no está cifrada de extremo a extremo. El recordatorio solo enlaza al mensaje.',
-    'Your old recovery key will stop working.':
-        'Tu clave de recuperación anterior dejará de funcionar.',
+    'Your old recovery key will stop working, but your devices and passkeys keep their access. If someone else may have had the key, reset encryption instead.':
+        'Tu clave de recuperación anterior dejará de funcionar, pero tus dispositivos y llaves de acceso conservarán el acceso. Si otra persona pudo tener la clave, restablece el cifrado en su lugar.',
     'Your organization has turned off encrypted chats.':
         'Tu organización ha desactivado los chats cifrados.',
     'Your organization requires an authenticator app or a passkey.':

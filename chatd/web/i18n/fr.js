@@ -486,6 +486,7 @@ export default {
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         'Choisissez un nouveau mot de passe. Les autres navigateurs seront déconnectés et vos clés d’accès seront supprimées.',
     'Choose a time': 'Choisissez une heure',
+    'Choose a password for your account.': 'Choisissez un mot de passe pour votre compte.',
     'Choose a username and password for your next login.':
         'Choisissez un nom d’utilisateur et un mot de passe pour votre prochaine connexion.',
     'Choose a username, or use your email address':
@@ -804,6 +805,8 @@ export default {
     'In a shorter month, it is due on the last day.':
         'Si le mois est plus court, l’échéance tombe le dernier jour.',
     'In all chats': 'Dans toutes les conversations',
+    'In an encrypted chat, members can still get the first version. To take it back, delete the message.':
+        'Dans une conversation chiffrée, les membres peuvent encore obtenir la première version. Pour la retirer, supprimez le message.',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         'Dans une conversation chiffrée, seuls les appareils des membres peuvent lire les messages. Cette fonction est en préversion.',
     'In {chat}': 'Dans {chat}',
@@ -1844,6 +1847,8 @@ export default {
     'Travel and places': 'Voyages et lieux',
     'Try again': 'Réessayer',
     'Turn on': 'Activer',
+    'To set a reminder, type a time and a note. To see your reminders, type {command}.':
+        'Pour créer un rappel, saisissez une heure et une note. Pour voir vos rappels, saisissez {command}.',
     'Turn on encryption…': 'Activer le chiffrement…',
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'Activer le chiffrement de bout en bout\u00a0? Seuls les membres pourront lire les nouveaux messages. Il ne pourra pas être désactivé. Les aperçus de liens, les webhooks, les commandes et les liens d’invitation ne fonctionneront plus dans cette conversation.',
@@ -2163,8 +2168,8 @@ export default {
         'Votre nouvel appareil peut désormais lire vos conversations chiffrées.',
     'Your note is not end-to-end encrypted. The reminder only links to the message.':
         'Votre note n’est pas chiffrée de bout en bout. Le rappel contient seulement un lien vers le message.',
-    'Your old recovery key will stop working.':
-        'Votre ancienne clé de récupération ne fonctionnera plus.',
+    'Your old recovery key will stop working, but your devices and passkeys keep their access. If someone else may have had the key, reset encryption instead.':
+        'Votre ancienne clé de récupération ne fonctionnera plus, mais vos appareils et vos clés d’accès conserveront leur accès. Si une autre personne a pu obtenir la clé, réinitialisez plutôt le chiffrement.',
     'Your organization has turned off encrypted chats.':
         'Votre organisation a désactivé les conversations chiffrées.',
     'Your organization requires an authenticator app or a passkey.':

@@ -476,6 +476,7 @@ export default {
     'Choose a new password. This will log you out of other browsers and remove your passkeys.':
         '新しいパスワードを設定してください。ほかのブラウザからはログアウトされ、パスキーは削除されます。',
     'Choose a time': '日時を選択してください',
+    'Choose a password for your account.': 'アカウントのパスワードを設定してください。',
     'Choose a username and password for your next login.':
         '次回のログインに使うユーザー名とパスワードを設定してください。',
     'Choose a username, or use your email address': 'ユーザー名を決めるか、メールアドレスを入力',
@@ -786,6 +787,8 @@ export default {
     'Imported an archive of {how}': '{how}のアーカイブをインポートしました',
     'In a shorter month, it is due on the last day.': 'その日がない月は、末日になります。',
     'In all chats': 'すべてのチャット',
+    'In an encrypted chat, members can still get the first version. To take it back, delete the message.':
+        '暗号化されたチャットでは、メンバーは編集前の最初の内容を引き続き取得できます。取り消すには、メッセージを削除してください。',
     'In an encrypted chat, only the members’ devices can read messages. This feature is a preview.':
         '暗号化チャットのメッセージは、メンバーのデバイスでのみ読めます。この機能はプレビュー版です。',
     'In {chat}': '場所：{chat}',
@@ -1781,6 +1784,8 @@ export default {
     'Travel and places': '旅行と場所',
     'Try again': '再試行',
     'Turn on': 'オンにする',
+    'To set a reminder, type a time and a note. To see your reminders, type {command}.':
+        'リマインダーを設定するには、日時とメモを入力します。一覧を見るには{command}と入力します。',
     'Turn on encryption…': '暗号化をオンにする…',
     'Turn on end-to-end encryption? Only the members will be able to read new messages. It cannot be turned off. Link previews, webhooks, commands and invitation links will stop working in this chat.':
         'エンドツーエンド暗号化をオンにしますか？新しいメッセージはメンバーだけが読めるようになります。後からオフにはできません。このチャットでは、リンクのプレビュー、Webhook、コマンド、招待リンクが使えなくなります。',
@@ -2087,7 +2092,8 @@ export default {
         '新しいデバイスで暗号化チャットを読めるようになりました。',
     'Your note is not end-to-end encrypted. The reminder only links to the message.':
         'メモはエンドツーエンドで暗号化されません。リマインダーにはメッセージへのリンクのみが含まれます。',
-    'Your old recovery key will stop working.': '以前の復元キーは使えなくなります。',
+    'Your old recovery key will stop working, but your devices and passkeys keep their access. If someone else may have had the key, reset encryption instead.':
+        '以前の復元キーは使えなくなりますが、デバイスとパスキーは引き続きアクセスできます。ほかの人にキーを知られた可能性がある場合は、代わりに暗号化をリセットしてください。',
     'Your organization has turned off encrypted chats.':
         '組織の設定で暗号化チャットは無効になっています。',
     'Your organization requires an authenticator app or a passkey.':

@@ -257,6 +257,18 @@ test('who forgot the password sets a new one by the link of an administrator', a
 });
 
 /* Method: a front-end is started again with a mail server. Nobody has the other address. */
+test('the link for a first password does not call it new', async () => {
+    const { cluster } = pages;
+    const added = await cluster.parley('user', 'add', 'Nina', '--url', cluster.origin(), '--json');
+    const { user } = JSON.parse(added);
+    await cluster.parley('user', 'set-login', user, 'nina@example.org', '--confirmed');
+    const [link] = (await cluster.parley('user', 'reset', user)).match(/#reset=\S+/);
+    const page = await pages.newcomer(`${cluster.url(1)}${link}`, 390);
+    await page.getByRole('button', { name: 'Save and log in' }).waitFor();
+    assert.doesNotMatch(await page.locator('.cover').innerText(), /new password|other browsers/i);
+    await page.context().close();
+});
+
 test('who confirmed their mail address has a link for a new password sent there', async () => {
     const page = pages.cluster.url(2);
     await pages.cluster.killFront(2);

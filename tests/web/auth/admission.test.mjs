@@ -202,7 +202,10 @@ test('a welcome email says how its user logs in, and is sent once', async () => 
         [ana, wes],
     );
     const code = await codeMailedTo('west@partner.test', 'reset');
+    assert.equal((await cluster.visitor().ask('reset', { code })).first, true);
     const browser = await cluster.visitor().signIn('reset', { code, password });
+    const later = await cluster.user('chief').ask('user.reset', { user: wes });
+    assert.equal((await cluster.visitor().ask('reset', { code: later.code })).first, undefined);
     await Object.assign(browser, { page: cluster.origin() }).connect();
     assert.equal(await welcome(wes, true), 'logged_in');
     browser.close();

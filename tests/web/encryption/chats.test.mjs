@@ -301,6 +301,7 @@ test('when a tab is killed while it holds the lock, another sends both their mes
 
 test('edits, reactions and photos arrive', async () => {
     await useTool(alice, 'from the other tab', 'Edit');
+    await shows(alice, 'To take it back, delete the message');
     await say(alice, `${MARKER} at https://example.org/${MARKER}`);
     await useTool(bob, 'example.org', 'React with \u{1f389}');
     await message(alice, 'example.org').locator('.reaction', { hasText: '\u{1f389} 1' }).waitFor();

@@ -199,6 +199,11 @@ test('a user with an encrypted chat is reminded to save a recovery key', async (
     await shows(laptop, 'Your recovery key is ready');
     await laptop.getByRole('button', { name: REMINDER }).waitFor({ state: 'hidden' });
 
+    await openSettings(laptop, 'Encryption');
+    await press(dialog(laptop), 'Replace');
+    await shows(laptop, 'reset encryption instead');
+    await closeDialogs(laptop);
+
     await openSettings(laptop, 'Log out');
     await step(laptop, 'log-out-last', 'you will need your recovery key');
     await press(dialog(laptop), 'Cancel');
