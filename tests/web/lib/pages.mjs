@@ -124,6 +124,8 @@ export class Pages {
         const page = await context.newPage();
         page.on('pageerror', (error) => this.complaints.push(`${user}: ${error.stack}`));
         page.on('console', (message) => {
+            // Chromium guesses this name on a page that names no icon, such as /healthz.
+            if (message.location().url.endsWith('/favicon.ico')) return;
             if (message.type() === 'error' && !EXPECTED.test(message.text())) {
                 this.complaints.push(`${user}: ${message.text()}`);
             }
