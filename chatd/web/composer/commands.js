@@ -10,7 +10,7 @@ import { t } from '../i18n/i18n.js';
 import { sourceOf } from '../markdown/body.js';
 import { unescaped, unmarked } from '../markdown/markdown.js';
 import { textNodes } from '../markdown/render.js';
-import { remindDialog } from '../timers/open.js';
+import { remindAction, remindDialog } from '../timers/open.js';
 import { REMINDER_BOT } from '../timers/timers.js';
 import { toast } from '../ui/dialogs.js';
 import { whyNot } from '../ui/errors.js';
@@ -22,10 +22,6 @@ const COMMAND = /^\/([a-z][a-z0-9_-]{0,31})(?:\s+([^]*))?$/;
 const REMIND = 'remind';
 const POLL = 'poll';
 const REMIND_ACTION = /^(?:list|help)\s*$/i;
-const REMIND_EXAMPLES = [
-    '/remind me in 10 minutes to check the oven',
-    '/remind #design Send your timesheets every Friday',
-];
 const TOAST_LETTERS = 200;
 const RESPONSES_MAX = 20; // In all chats together.
 
@@ -194,18 +190,6 @@ export class Commands {
         remindDialog(this.composer, { c: one.c, th, typed, text });
     }
 
-    /** Answers `/remind list` and `/remind help`. @param {string} c @param {string} action */
-    explainReminders(c, action) {
-        if (/^list/i.test(action)) return this.composer.app.openPage('later');
-        const lines = [
-            t('To set a reminder, type a time and a note. To see your reminders, type {command}.', {
-                command: '`/remind list`',
-            }),
-            ...REMIND_EXAMPLES.map((example) => `- \`${example}\``),
-        ];
-        this.add({ c, text: lines.join('\n') });
-    }
-
     /** @param {string} typed @param {{name: string, text: string}} command */
     async ask(typed, { name, text }) {
         const { one, th } = this.composer;
@@ -221,7 +205,7 @@ export class Commands {
         } catch (/** @type {any} */ refusal) {
             const unknown = refusal.t === 'FIELD';
             if (unknown && name === REMIND && REMIND_ACTION.test(text))
-                return this.explainReminders(one.c, text);
+                return remindAction(this.composer, one.c, text);
             const why = unknown
                 ? t('/{name} is not a command in this chat.', { name })
                 : whyNot(refusal);

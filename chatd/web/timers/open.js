@@ -23,6 +23,10 @@ export const remindDialog = (composer, command) =>
             forms.remindCommand(composer, dialog, command, readReminder),
     );
 
+/** @type {Forms['remindAction']} */
+export const remindAction = async (...args) =>
+    (await loaded(import('./timer_forms.js')))?.remindAction(...args);
+
 /** @type {Forms['snoozeMenu']} */
 export async function snoozeMenu(client, reminder, event) {
     const under = event.currentTarget.getBoundingClientRect(); // The event loses its target meanwhile.

@@ -29,6 +29,10 @@ import { REMINDER_BOT } from './timers.js';
 
 const BODY_BYTES_MAX = 16384; // The server's limit.
 const NOTE_LETTERS_MAX = 1000;
+const EXAMPLES = [
+    '/remind me in 10 minutes to check the oven',
+    '/remind #design Send your timesheets every Friday',
+];
 export const LINK_LINE = /(^|\n)\[[^\]\n]*\]\((\S+)\)$/;
 
 /** Sends a request, and explains the refusals that are special here. @param {Client} client @param {string} op @param {any} fields */
@@ -245,6 +249,17 @@ export function remindCommand(composer, dialog, { c, th, typed, text }, readRemi
     const { note, ...whom } = addressee(client, text);
     const given = text ? { ...whom, ...readReminder(note, client.now(), locale()) } : undefined;
     return reminderForm(client, dialog, { about, given, composer, saved });
+}
+
+/** Answers `/remind list` and `/remind help`. @param {Composer} composer @param {string} c @param {string} action */
+export function remindAction({ app, commands }, c, action) {
+    const help = t(
+        'To set a reminder, type a time and a note. To see your reminders, type {command}.',
+        { command: '`/remind list`' },
+    );
+    const text = [help, ...EXAMPLES.map((example) => `- \`${example}\``)].join('\n');
+    if (/^list/i.test(action)) app.openPage('later');
+    else commands.add({ c, text });
 }
 
 /** Deletes a reminder that is due. @param {Client} client @param {Due} reminder */
