@@ -89,7 +89,8 @@ class Preinst(unittest.TestCase):
 
     def test_daemons_that_would_stop_serving_without_tls_are_named(self):
         self.assertEqual(self.install(), "")  # Only an upgrade is checked.
-        for name, listen, fix in [("logd.ini", "peer", "cluster-tls = off"), ("chatd.ini", "listen", "plain-http = any")]:
+        for name, listen, fix in [("logd.ini", "peer", "cluster-tls = off"),
+                                  ("chatd.ini", "listen", "plain-http = any")]:
             with self.subTest(name=name):
                 file = self.root / "etc/parley" / name
                 file.write_text(f"{listen} = 0.0.0.0:7000\n")
