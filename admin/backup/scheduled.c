@@ -122,6 +122,11 @@ bool scheduled_is_folder(struct task *task, const char *name)
     return name == NULL || (is_inside(name, dir) && is_inside(dir, name));
 }
 
+bool scheduled_contains(struct task *task, const char *name)
+{
+    return is_inside(name, scheduled_folder(task));
+}
+
 void scheduled_s3_options(struct task *task, const char *name, struct folder_options *options)
 {
     const json_t *saved = scheduled_read(task);
@@ -136,7 +141,7 @@ void scheduled_s3_options(struct task *task, const char *name, struct folder_opt
 
 void scheduled_options(struct task *task, const char *name, struct folder_options *options)
 {
-    if (!is_inside(name, scheduled_folder(task))) return;
+    if (!scheduled_contains(task, name)) return;
     scheduled_s3_options(task, name, options);
     if (options->key[0] == '\0') options->key = scheduled_key(task);
 }

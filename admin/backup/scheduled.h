@@ -17,6 +17,8 @@ const char *scheduled_folder(struct task *task); /* Returns "" if there is none.
 MUST_CHECK int scheduled_require_folder(struct task *task, const char **folder);
 /* Whether `name` is NULL or is the scheduled folder itself. */
 bool scheduled_is_folder(struct task *task, const char *name);
+/* Whether `name` is the scheduled folder, or is inside it. */
+bool scheduled_contains(struct task *task, const char *name);
 /* Like repository_load for the scheduled folder, but write the identity again if it was lost. */
 MUST_CHECK int scheduled_repository_open(const struct backup_folder *folder,
                                          struct repository *out);

@@ -459,30 +459,49 @@ static bool is_successor_folder(const struct restore_job *job, const struct back
     return found;
 }
 
-/* Open this machine's repository, if it has later revocations than the backup's folder, which is
- * then a copy. The repository may well be lost, so that is no error. */
-static bool open_later_repository(struct restore_job *job, struct backup_folder *out)
+/* Whether `repository` has later revocations of the cluster than the backup's folder. */
+static int has_later_revocations(struct restore_job *job, struct backup_folder *repository,
+                                 bool *out)
 {
-    const struct folder_options none = {"", "", "", "", "", "", .writes = false};
     struct revocations own = {0}, later = {0};
-    struct backup_folder repository;
-    if (scheduled_folder(job->link.task)[0] == '\0') return false;
-    bool found = folder_find(&none, &job->link, nullptr, &repository) == 0 &&
-                 !is_same_series(&job->folder, &repository) && repository_exists(&repository) &&
-                 series_enter_revocations(&repository) == 0 &&
-                 revocations_read(&repository, &later) == 0 &&
-                 revocations_read(&job->folder, &own) == 0 && later.cluster == own.cluster &&
-                 later.time_ms > own.time_ms &&
-                 lineage_follows(buf_bytes(&later.lineage), buf_bytes(&own.lineage));
+    int rv = series_enter_revocations(repository);
+    int err = rv == 0 ? revocations_read(repository, &later) : 0;
+    if (err != 0 && err != ERR_NOT_FOUND)
+        rv = cli_fail(
+            EXIT_FAILED,
+            "nothing was done, because the revocations in %s cannot be read (%s), so deleted "
+            "messages and revoked access could come back. To restore anyway, pass the "
+            "backup's own folder to --revocations",
+            repository->path, err_text(err));
+    *out = rv == 0 && err == 0 && revocations_read(&job->folder, &own) == 0 &&
+           later.cluster == own.cluster && later.time_ms > own.time_ms &&
+           lineage_follows(buf_bytes(&later.lineage), buf_bytes(&own.lineage));
     revocations_free(&own);
     revocations_free(&later);
-    if (found) {
+    return rv;
+}
+
+/* If the backup is a copy, this machine's repository may know more. It may also be lost, which is
+ * why there are copies. */
+static int open_later_repository(struct restore_job *job, struct backup_folder *out, bool *found)
+{
+    const struct folder_options none = {"", "", "", "", "", "", .writes = false};
+    const char *name = scheduled_folder(job->link.task);
+    struct backup_folder repository;
+    if (name[0] == '\0' || scheduled_contains(job->link.task, job->folder.path)) return 0;
+    int rv = 0;
+    if (folder_find(&none, &job->link, nullptr, &repository) == 0 && repository_exists(&repository))
+        rv = has_later_revocations(job, &repository, found);
+    else
+        output_note("parley: cannot find the repository %s, which may have later revocations\n",
+                    name);
+    if (*found) {
         output_note("parley: taking later revocations from %s\n", repository.path);
         *out = repository;
     } else {
         folder_close(&repository);
     }
-    return found;
+    return rv;
 }
 
 /* Open the folder that has the latest revocations, if that is not the backup's own. */
@@ -495,9 +514,8 @@ static int open_revocations(struct restore_job *job, struct backup_folder *out, 
         options.key = "";
     int rv = *separate ? series_find(&options, &job->link, job->options.revocations, 0, out)
                        : successor_find(&job->folder, out, separate);
-    if (rv == 0 && *separate) return series_enter_revocations(out);
-    if (rv == 0) *separate = open_later_repository(job, out);
-    return rv;
+    if (rv != 0) return rv;
+    return *separate ? series_enter_revocations(out) : open_later_repository(job, out, separate);
 }
 
 static int collect_revocations(struct restore_job *job)
