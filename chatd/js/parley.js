@@ -193,6 +193,8 @@ export class Parley extends Link {
         this.sending = new Map();
         /** Resolves when all sends to users and direct chats so far know their chats. @private */
         this.addressed = Promise.resolve();
+        /** The last unfinished lookup of each recipient. @private @type {Map<string, Promise<string>>} */
+        this.lookups = new Map();
         this.waiting = 0;
         this.sent = 0;
         this.restores = 0;
@@ -607,6 +609,18 @@ export class Parley extends Link {
     }
 
     /**
+     * Like chatOf(), but first waits for an earlier lookup of `to`, whose result may be cached.
+     * @private
+     * @param {string} to
+     * @param {AbortSignal} [signal]
+     */
+    lookUp(to, signal) {
+        const chat = Promise.allSettled([this.lookups.get(to)]).then(() => this.chatOf(to, signal));
+        this.lookups.set(to, chat);
+        return chat.finally(() => this.lookups.get(to) === chat && this.lookups.delete(to));
+    }
+
+    /**
      * Like chatOf(), but direct chats are returned in the order of the calls. An id, a username and
      * an address can all name the same chat, and only the lookup shows that.
      * @private
@@ -616,7 +630,7 @@ export class Parley extends Link {
     async chatInTurn(to, signal) {
         const known = this.knownChat(to);
         if (known && !isDirect(known)) return known;
-        const chat = known ?? this.chatOf(to, signal);
+        const chat = known ?? this.lookUp(to, signal);
         await (this.addressed = Promise.allSettled([this.addressed, chat]).then(() => {}));
         return await chat; // Without `await`, a promise would take longer than a string.
     }

@@ -135,6 +135,17 @@ test('messages to one direct chat keep their order, however they name it', async
     assert.deepEqual(stored, ['5', '0', '1', '3', '4']); // A channel waits for no lookup.
 });
 
+test('many sends to a new user look that user up once', async () => {
+    let lookups = 0;
+    answers['chat.direct'] = () => (lookups++, { c: C, user: 'alice' });
+    answers.send = () => ({ s: 1 });
+    const parley = new Parley('http://own', 't');
+    const sent = Promise.all(['a', 'b', 'c'].map((text) => parley.send('alice', text)));
+    await pass(2000);
+    await sent;
+    assert.equal(lookups, 1);
+});
+
 test('a recipient that is not a string rejects the call, and blocks nothing', async () => {
     const parley = new Parley('http://own', 't');
     await pass(100);
