@@ -111,12 +111,14 @@ static const struct alias *find_alias(const struct aliases *aliases, struct slic
 static void write_text(struct slice text, const struct aliases *aliases, struct buf *out)
 {
     unsigned mentions_count = 0;
+    bool in_url = false;
     for (size_t at = 0; at < text.len; at++) {
         char c = ((const char *)text.data)[at];
+        in_url = in_url ? c != ' ' && c != '\n' : slice_starts(slice_from(text, at), "://");
         const struct alias *alias = c == '@' && mentions_count < MENTIONS_MAX
                                         ? find_alias(aliases, slice_from(text, at + 1))
                                         : NULL;
-        size_t emoji_bytes = emoji_to_name(slice_from(text, at), out);
+        size_t emoji_bytes = in_url ? 0 : emoji_to_name(slice_from(text, at), out);
         if (emoji_bytes > 0) {
             at += emoji_bytes - 1;
         } else if (alias != NULL) {

@@ -132,7 +132,7 @@ test('the app gets the events of each chat that its bot joins, in order', async 
 });
 
 test('emoji in a text arrive as their names', async () => {
-    const typed = '👋 a👍🏽b ⚡️ 1️⃣ 👩‍🚀👩 © é 1 :shipit:';
+    const typed = '👋 a👍🏽b ⚡️ 1️⃣ 👩‍🚀👩 © é 1 :shipit: https://localhost/🍕 🍕';
     const { s } = await bob.say(ops, typed);
     const { text } = await first(
         events,
@@ -140,7 +140,7 @@ test('emoji in a text arrive as their names', async () => {
     );
     assert.equal(
         text,
-        ':wave: a:+1::skin-tone-4:b :zap: :one: :female-astronaut::woman: © é 1 :shipit:',
+        ':wave: a:+1::skin-tone-4:b :zap: :one: :female-astronaut::woman: © é 1 :shipit: https://localhost/🍕 :pizza:',
     );
 });
 
