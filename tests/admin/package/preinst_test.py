@@ -98,6 +98,9 @@ class Preinst(unittest.TestCase):
                 for text in f"{listen} = 0.0.0.0:7000\n{fix}\n", f"{listen} = [::1]:7000\n":
                     file.write_text(text)
                     self.assertEqual(self.install(), "")
+        file.write_text("listen = 0.0.0.0:7000\n")
+        (file.parent / "shared.ini").write_text("proxy = 192.0.2.1\n")  # As `parley config set` saves it.
+        self.assertEqual(self.install(), "")
 
     def test_files_that_the_daemons_cannot_read_are_named(self):
         for name, encoding, refused in [("chatd.ini", "utf-8-sig", False), ("chatd.ini", "latin-1", True),
