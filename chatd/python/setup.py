@@ -2,7 +2,7 @@
 import re
 from pathlib import Path
 
-from setuptools import setup
+from setuptools import setup  # type: ignore[import]
 
 PROJECT = Path(__file__).resolve().parents[2] / "CMakeLists.txt"
 
